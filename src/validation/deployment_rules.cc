@@ -15,7 +15,8 @@ std::string_view PodSecurityLabel(const doc::Value& namespace_object, std::strin
   return labels == nullptr ? "" : labels->StringAt(Cat("pod-security.kubernetes.io/", name));
 }
 
-// The Pod itself, or the template from which a controller makes Pods; absent for other kinds.
+// Returns a Pod itself, or the Pod template of a workload. For other kinds it returns an absent
+// node.
 Node PodOf(const Node& object) {
   const std::string_view kind = object["kind"].Text();
   if (kind == "Pod") return object;
@@ -42,7 +43,7 @@ void CheckListKeys(const Node& manifest, const schema::Schema& schema) {
   for (const Node& item : manifest.Each()) {
     CheckListKeys(item, *schema.element);
     patch::ItemKey key;
-    std::string why;  // an item without its key is invalid anyway
+    std::string why;  // `why` is ignored, because an item without its key is invalid anyway.
     if (list.list == patch::ListRelation::kAtomic ||
         !patch::KeyOfItem(list, item.value(), key, why, manifest.context().arena))
       continue;
@@ -67,7 +68,8 @@ void CheckPodSecurity(const Node& object, const doc::Value& namespace_object) {
                           schema::TargetKubernetes()),
       .dialect = podsecurity::Dialect::kStandard};
   const auto violations = podsecurity::Check(pod.value(), question, object.context().arena);
-  if (!violations.ok()) return;  // a type error, which is reported as such
+  // The check fails only if a field has the wrong type, which is reported elsewhere.
+  if (!violations.ok()) return;
   for (const podsecurity::Violation& violation : *violations) {
     const std::string_view path = violation.errors.empty() ? "spec" : violation.errors.front().path;
     const std::string message = Cat(

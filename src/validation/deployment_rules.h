@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_VALIDATION_DEPLOYMENT_RULES_H_
 #define PORTCULLIS_VALIDATION_DEPLOYMENT_RULES_H_
 
-// Reasons to reject a valid object that depend on where and how it is deployed. Each function
-// reports at the root of an object of a built-in kind.
+// Checks for reasons to reject a valid object that depend on where and how it is deployed. Each
+// check takes the root node of an object of a built-in kind.
 
 #include <optional>
 #include <string_view>
@@ -12,17 +12,20 @@
 
 namespace portcullis::validation {
 
-// Server-side apply rejects a list that has two entries with one key, such as the name of an
-// environment variable. `manifest` is the object as it is written.
+// Reports lists in which two entries have the same key, such as the name of an environment
+// variable, because server-side apply rejects them. `manifest` is the object as the user wrote it.
 void CheckListKeys(const Node& manifest, const schema::Schema& schema);
 
-// The level that the labels of a Namespace enforce; nothing if they name none.
+// Returns the Pod Security level that the labels of a Namespace enforce, or nullopt if they name
+// none.
 std::optional<podsecurity::Level> EnforcedLevel(const doc::Value& namespace_object);
 
-// The Pod Security violations of a Pod, or of a workload's Pod template, in this Namespace.
+// Reports how a Pod, or a workload's Pod template, violates the Pod Security level of this
+// Namespace.
 void CheckPodSecurity(const Node& object, const doc::Value& namespace_object);
 
-// Fields of a Pod that admission fills from a class, and rejects if they differ from it.
+// Reports Pod fields that are set without naming the RuntimeClass or PriorityClass that they come
+// from. Admission fills in these fields from the class, and rejects other values.
 void CheckClassFields(const Node& manifest);
 
 }  // namespace portcullis::validation

@@ -11,7 +11,8 @@ namespace {
 void Owners(const Node& owners) {
   std::string controller;
   absl::flat_hash_set<std::string> seen;
-  // The server drops repeats, except in embedded resources.
+  // The API server drops duplicate owner references before it validates, except in embedded
+  // resources.
   const bool drops_repeats = owners.Count() > 1 && owners.FieldPath() == "metadata.ownerReferences";
   for (const Node& owner : owners.Each()) {
     if (drops_repeats && !seen.insert(owner.Shown()).second) continue;
@@ -35,9 +36,11 @@ void Owners(const Node& owners) {
   }
 }
 
-// A prefix may end in a dash. Errors show it as it is written.
+// Checks a generateName with `name_rule`. Unlike a name, it may end in a dash. Errors quote the
+// value as the user wrote it.
 void NamePrefix(const Node& prefix, Check name_rule) {
-  if (name_rule == PathSegment && (prefix == "." || prefix == "..")) return;  // a suffix follows
+  // "." and ".." are valid as prefixes, because the API server appends a suffix.
+  if (name_rule == PathSegment && (prefix == "." || prefix == "..")) return;
   Context probe({}, {}, prefix.context().arena);
   name_rule(Node(probe).With(schema::MaskTrailingDash(prefix.Text())));
   if (!probe.errors.empty()) name_rule(prefix);

@@ -7,19 +7,21 @@
 
 namespace portcullis::validation {
 
-// The rules check a name and a generateName that are set; whether one must be is the caller's rule.
+// Checks an ObjectMeta. `name_rule` checks `name` and `prefix_rule` checks `generateName`, if they
+// are set. The caller must check whether a name is required.
 void Metadata(const Node& metadata, Check name_rule, Check prefix_rule);
 void Labels(const Node& labels);
 void Annotations(const Node& annotations);
-// The bytes of all keys and values of a string map.
+// Returns the total size in bytes of all keys and values of a string map.
 std::size_t TotalSize(const Node& map);
-// Most built-in kinds require a domain in finalizers other than Kubernetes' own.
+// Checks that a finalizer is one of Kubernetes' own or has a domain prefix. Most built-in kinds
+// require that.
 void FinalizerDomain(const Node& finalizer);
 
 void Selector(const Node& selector);
-// The key, operator and number of values of one of matchExpressions.
+// Checks the key, the operator and the number of values of one entry of matchExpressions.
 void SelectorRequirement(const Node& requirement);
-// An absent selector selects nothing.
+// Returns true if the label selector matches `labels`. An absent selector matches nothing.
 bool Selects(const Node& selector, const Node& labels);
 
 }  // namespace portcullis::validation

@@ -11,7 +11,7 @@
 namespace portcullis::validation {
 namespace {
 
-// In the order of Reason.
+// The text for each Reason, in the order of that enum.
 constexpr std::string_view kReasons[] = {"Invalid value", "Invalid value",     "Required value",
                                          "Forbidden",     "Unsupported value", "Duplicate value",
                                          "Not found",     "Too long",          "Too many"};
@@ -33,7 +33,7 @@ Reason ReasonOf(base::ErrorCode code) {
   }
 }
 
-// Selects the errors at or below a path.
+// Returns a predicate that is true for the errors at or below `path`.
 auto Within(const doc::Path& path) {
   return [prefix = doc::RenderPath(path)](const FieldError& error) {
     if (!error.source.starts_with(prefix)) return false;
@@ -42,7 +42,8 @@ auto Within(const doc::Path& path) {
   };
 }
 
-// Calls `stop` with each part until it returns true.
+// Splits `text` at `separator`, and calls `stop` with each part until it returns true. Returns
+// whether it did.
 template <typename Stop>
 bool AnyPart(std::string_view text, char separator, const Stop& stop) {
   while (true) {

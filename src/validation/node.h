@@ -1,12 +1,14 @@
 #ifndef PORTCULLIS_VALIDATION_NODE_H_
 #define PORTCULLIS_VALIDATION_NODE_H_
 
-// A value of the object under validation, with its path. Rules navigate and report through it:
+// A Node is a value in the object under validation, together with its path. Rules use it to
+// navigate the object and to report errors:
 //
 //   if (spec["replicas"].Int() < 0) spec["replicas"].Invalid("must be greater than or equal to 0");
 //
-// Navigation never fails: an absent or mistyped value reads as the zero value. Paths become text
-// only when there is an error. Nodes are valid as long as their Context; one thread.
+// Navigation never fails: a value that is absent or has the wrong type reads as the zero value.
+// Paths are turned into text only when there is an error. A Node is valid as long as its Context.
+// Not thread-safe.
 
 #include <cstdint>
 #include <span>
@@ -23,7 +25,8 @@
 namespace portcullis::validation {
 
 struct Context {
-  // Bounds the output and the work for an object that is wrong throughout.
+  // Errors beyond this number are dropped. That limits the output and the work for an object with
+  // very many mistakes.
   static constexpr std::size_t kMaxErrors = 200;
 
   Context(const doc::Value& new_object, const doc::Value& old_object, base::Arena& memory)
@@ -44,25 +47,28 @@ class Node {
 
   explicit Node(Context& context) : context_(&context), value_(context.object) {}
 
-  // `.name`
+  // Returns the field `name`, which error paths show as `.name`.
   Node operator[](std::string_view name) const;
-  // `[key]`
+  // Returns the map entry `key`, which error paths show as `[key]`.
   Node Key(std::string_view key) const;
   Node Item(std::size_t index) const;
-  // `.name`, for a value that the caller has already found.
+  // Like operator[], but skips the lookup because the caller already has the field's value.
   Node Field(std::string_view name, const doc::Value& value) const;
-  // The items of a list, or the entries of a map as with Key.
+  // Iterates over the items of a list or the entries of a map. Error paths show an entry as
+  // `[key]`.
   Children Each() const;
   Node Root() const { return Node(*context_); }
-  // The root of the stored object; absent on CREATE.
+  // Returns the root of the stored (old) object. The node is absent on CREATE.
   Node Old() const { return Root().With(context_->old); }
 
-  // The same path with another value.
+  // Returns a node with the same path but another value.
   Node With(const doc::Value& value) const;
   Node With(std::string_view text) const { return With(doc::Value::String(text)); }
-  // The same value, whose errors name the parent's path but keep their own source line.
+  // Returns a copy whose errors leave this node's name or index out of the field path. They still
+  // point to this node's line in the manifest.
   Node Unnamed() const;
-  // The same value and source line, where the server's errors use another name for the field.
+  // Returns a copy whose errors call the field `name`, for cases where the API server uses another
+  // name than the manifest. They still point to this node's line in the manifest.
   Node Named(std::string_view name) const {
     return Unnamed().Child(Style::kAlias, name, 0, &value_);
   }
@@ -80,40 +86,42 @@ class Node {
   schema::Quantity Amount() const;
   bool IsTrue() const { return value_.is_bool() && value_.as_bool(); }
   bool IsFalse() const { return value_.is_bool() && !value_.as_bool(); }
-  // Items or entries.
+  // Returns the number of items in a list or entries in a map, and 0 for any other value.
   std::size_t Count() const { return value_.is_list() || value_.is_map() ? value_.size() : 0; }
-  // Absent, "", 0, [] or {}.
+  // Returns true if the value is absent, "", 0, [] or {}. Any boolean counts as empty too.
   bool IsEmpty() const { return Count() == 0 && Text().empty() && Int() == 0; }
-  // Whether a list of strings has `text`.
+  // Returns true if the value is a list that contains the string `text`.
   bool Contains(std::string_view text) const;
-  // How many of these space-separated fields are set.
+  // Returns how many of the fields in the space-separated list `names` are set.
   int CountSet(std::string_view names) const;
-  // Whether an update keeps the stored value. The server tolerates some that predate a rule.
+  // Returns true if this is an update that keeps the stored value. The API server tolerates some
+  // invalid values that were stored before a rule existed.
   bool IsUnchanged() const;
 
   std::string FieldPath() const;
   doc::Path SourcePath() const;
-  // The value as messages show it. An absent one shows as an empty string.
+  // Returns the value as error messages show it. An absent value is shown as "".
   std::string Shown() const;
 
-  // An error with the reason's own words, then `shown` and `detail` unless they are empty.
+  // Reports an error at this node. The message is the text for `reason`, such as "Invalid value",
+  // followed by `shown` and `detail` unless they are empty.
   void Report(Reason reason, std::string_view shown, std::string_view detail) const;
   void Required(std::string_view detail = {}) const { Report(Reason::kRequired, {}, detail); }
   void Forbidden(std::string_view detail) const { Report(Reason::kForbidden, {}, detail); }
   void Invalid(std::string_view detail) const;
   void InvalidFor(const std::vector<std::string>& details) const;
-  // `values` are separated by spaces.
+  // Reports an unsupported value. `values` lists the supported values, separated by spaces.
   void NotSupported(std::string_view values) const;
   void Duplicate() const;
   void NotFound(std::string_view detail = {}) const;
   void TooLong(std::size_t limit) const;
   void TooMany(std::size_t limit) const;
 
-  // Takes errors whose paths start at this node.
+  // Adds errors that were found elsewhere, and whose paths are relative to this node.
   void Adopt(const FieldError& error) const;
   void Adopt(const base::ErrorList& errors) const;
 
-  // Of errors at or below this node.
+  // These two functions test for, and remove, the errors at or below this node.
   bool HasErrors() const;
   void DropErrors() const;
 
@@ -134,7 +142,8 @@ class Node {
   Context* context_;
   doc::Value value_;
   Step step_;
-  mutable const Step* kept_ = nullptr;  // step_ in the arena, so that children outlive this node
+  // A copy of `step_` in the arena. Children point to it, so that they can outlive this node.
+  mutable const Step* kept_ = nullptr;
 };
 
 class Node::Children {
@@ -155,7 +164,8 @@ class Node::Children {
   Node parent_;
 };
 
-// Inline, so that lookups are specialized for the length of a constant name.
+// These methods are inline so that the compiler can specialize a lookup for the length of a
+// constant field name.
 inline Node Node::Child(Style style, std::string_view name, std::size_t index,
                         const doc::Value* value) const {
   if (kept_ == nullptr) kept_ = context_->arena.New<Step>(step_);
@@ -175,14 +185,14 @@ inline Node Node::Field(std::string_view name, const doc::Value& value) const {
 
 inline Node::Children Node::Each() const { return Children(*this); }
 
-// As OpenAPI names types: "integer", "array".
+// Returns the OpenAPI name of the value's type, such as "integer" or "array".
 std::string_view JsonTypeName(const doc::Value& value);
 
-// Whether `word` is among the space-separated `words`.
+// Returns true if `word` is among the space-separated `words`.
 bool IsOneOf(std::string_view word, std::string_view words);
 std::vector<std::string_view> Split(std::string_view text, char separator = ' ');
 
-// Strings and integers as one string.
+// Concatenates strings and integers into one string.
 template <typename... Parts>
 std::string Cat(const Parts&... parts) {
   std::string out;

@@ -17,7 +17,7 @@ namespace {
 
 using Amount = std::optional<schema::Quantity>;
 
-// Nothing if the map lacks the resource, or has no valid quantity for it.
+// Returns the quantity of `resource` in the map `amounts`, or nullopt if it is missing or invalid.
 Amount AmountIn(const doc::Value& amounts, std::string_view resource) {
   const doc::Value value = doc::FieldAt(amounts, resource);
   if (value.is_int())
@@ -28,7 +28,8 @@ Amount AmountIn(const doc::Value& amounts, std::string_view resource) {
   return amount;
 }
 
-// `side` is "requests" or "limits". `owner` is a container, or the spec of a Pod.
+// Returns the request or limit for `resource`. `side` is "requests" or "limits". `owner` is a
+// container, or the spec of a Pod.
 Amount AmountOf(const doc::Value& owner, std::string_view side, std::string_view resource) {
   return AmountIn(doc::MapAt(owner, {"resources", side}), resource);
 }
@@ -47,8 +48,8 @@ bool HasPodLevelResources() {
   return schema::TargetKubernetes() >= kOnByDefault;
 }
 
-// The most that the Pod needs at any time. A sidecar runs beside all containers that start after
-// it.
+// Returns the Pod's total request or limit for `resource`, which is the most that it needs at any
+// one time. A sidecar counts together with all containers that start after it.
 Amount AmountOfPod(const doc::Value& spec, std::string_view side, std::string_view resource) {
   if (HasPodLevelResources() && (resource == "cpu" || resource == "memory")) {
     if (const Amount own = AmountOf(spec, side, resource)) return own;
@@ -70,7 +71,8 @@ struct RequestAndLimit {
   Amount limit;
 };
 
-// These three return the end of the API server's message, or nothing if the bound holds.
+// The next three functions each check one kind of LimitRange bound. They return the end of the API
+// server's error message, or an empty string if the bound is met.
 std::string BelowMinimum(const RequestAndLimit& given, const schema::Quantity& least) {
   if (!given.request) return ".  No request is specified";
   if (given.request->Compare(least) < 0) return ", but request is " + given.request->ToString();
@@ -108,7 +110,8 @@ constexpr std::array<BoundKind, 3> kBoundKinds = {{
     {"maxLimitRequestRatio", "", " max limit to request ratio per ", AboveRatio},
 }};
 
-// `item` is one of the LimitRange's `limits`. `amount_of` takes a side and a resource.
+// Checks a Pod or container against `item`, which is one of a LimitRange's `limits`. `amount_of` is
+// called with "requests" or "limits" and the name of a resource.
 template <class Measure>
 void CheckBounds(const doc::Value& item, std::string_view path, const Measure& amount_of,
                  base::Arena& arena, std::vector<FieldError>& errors) {
@@ -172,7 +175,7 @@ void CheckQuota(const doc::Value& pod, const doc::Value& quota, base::Arena& are
   if (has_scopes || (has_own_resources && HasPodLevelResources())) return;
   const doc::Value hard = doc::MapAt(quota_spec, "hard");
   for (const doc::MapEntry& entry : hard.as_map()) {
-    // `cpu` stands for `requests.cpu`.
+    // In a quota, a name without a prefix counts requests: `cpu` means `requests.cpu`.
     const std::string_view counted = entry.key.as_string();
     const std::size_t dot = counted.find('.');
     const std::string_view side =

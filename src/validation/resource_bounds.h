@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_VALIDATION_RESOURCE_BOUNDS_H_
 #define PORTCULLIS_VALIDATION_RESOURCE_BOUNDS_H_
 
-// What the plug-ins LimitRanger and ResourceQuota demand of the requests and limits of a new Pod,
-// whatever else runs in its namespace. Pure functions.
+// Checks the requests and limits of a new Pod as the admission plugins LimitRanger and
+// ResourceQuota do. It covers only the rules that do not depend on what else runs in the namespace.
+// The functions do no I/O.
 
 #include <vector>
 
@@ -12,13 +13,13 @@
 
 namespace portcullis::validation {
 
-// Appends an error for each `min`, `max` and `maxLimitRequestRatio` that the Pod violates. The Pod
-// has its defaults already.
+// Appends an error for each `min`, `max` and `maxLimitRequestRatio` of the LimitRange that the Pod
+// violates. Defaults must already have been applied to the Pod.
 void CheckLimitRange(const doc::Value& pod, const doc::Value& range, base::Arena& arena,
                      std::vector<FieldError>& errors);
 
-// Appends an error for each request or limit that the quota counts and a container lacks. A quota
-// with scopes is not checked, and neither is the usage.
+// Appends an error for each request or limit that the ResourceQuota counts and a container lacks.
+// Quotas with scopes are skipped, and current usage is not checked.
 void CheckQuota(const doc::Value& pod, const doc::Value& quota, base::Arena& arena,
                 std::vector<FieldError>& errors);
 

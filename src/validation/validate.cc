@@ -14,7 +14,8 @@
 namespace portcullis::validation {
 namespace {
 
-// Built-in kinds whose names are DNS subdomains. The rest need only be a URL path segment.
+// The built-in kinds whose names must be DNS subdomains. For most other kinds, a name only has to
+// be a valid URL path segment.
 constexpr std::string_view kSubdomainKinds =
     "CSIDriver Deployment Pod ConfigMap Secret DaemonSet ReplicaSet Job CronJob Ingress "
     "NetworkPolicy "
@@ -34,14 +35,15 @@ constexpr std::string_view kFullyCheckedKinds =
     "CustomResourceDefinition APIService Endpoints EndpointSlice IngressClass RuntimeClass Lease "
     "CSIDriver VolumeAttributesClass FlowSchema PriorityLevelConfiguration ServiceCIDR Event";
 
-// Some of their rules are missing: a Node's status, the signature of a certificate request, and
-// updates of a CSINode.
+// For these kinds, some of the API server's rules are not implemented: those for a Node's status,
+// the signature of a certificate request, and updates of a CSINode.
 constexpr std::string_view kPartlyCheckedKinds = "Node CertificateSigningRequest CSINode";
 
-// Fully checked in resource.k8s.io/v1, except for the types and cost of their expressions.
+// These kinds are fully checked in resource.k8s.io/v1, except for the types and cost of their CEL
+// expressions.
 constexpr std::string_view kDeviceKinds = "DeviceClass ResourceClaim ResourceClaimTemplate";
 
-// Their finalizers need no domain.
+// The kinds whose finalizers need no domain prefix.
 constexpr std::string_view kAnyFinalizerKinds =
     "PodDisruptionBudget CustomResourceDefinition APIService RuntimeClass Lease";
 
@@ -55,7 +57,7 @@ Check NameRule(const schema::Kind& kind) {
 void ValidateBuiltin(Context& context, const schema::Kind& kind, const schema::TypeTable& types) {
   const schema::Schema* schema = kind.schema;
   if (kind.kind == "HorizontalPodAutoscaler" && kind.version == "v1") {
-    // The server validates its internal form, which has the fields of v2.
+    // The API server validates an HPA in its internal form, which has the fields of autoscaling/v2.
     context.object = apiserver::ConvertObject(context.object, {kind.group, "v1", kind.kind},
                                               {kind.group, "v2", kind.kind}, &types, context.arena)
                          .value_or(context.object);
@@ -76,7 +78,9 @@ void ValidateBuiltin(Context& context, const schema::Kind& kind, const schema::T
     ApplyRules(object, *schema);
   }
   if (context.old.is_map()) CheckUpdate(object);
-  if (is_definition) return;  // its paths hold the author's own names
+  // A CRD's error paths contain property names that its author chose, so they must not be
+  // respelled.
+  if (is_definition) return;
   for (FieldError& error : context.errors) error.field = ServerPath(error.field, context.arena);
 }
 
@@ -97,11 +101,12 @@ Result Validate(const doc::Value& object, const doc::Value& old, const schema::T
                 base::Arena& arena) {
   const schema::Kind* kind = types.FindKindOf(object);
   if (kind == nullptr || kind->schema == nullptr) return {};
-  // Reviews and options are never stored and need no name.
+  // Kinds without the verb `get`, such as reviews and options, are never stored and need no name.
   if ((kind->verbs & schema::kVerbGet) == 0) return {RulesApplied::kPartial, {}};
   Context context(object, old, arena);
   const Node metadata = Node(context)["metadata"];
-  const bool gets_name = !kind->custom && kind->kind == "LimitRange";  // the server makes one up
+  // The API server generates a name for a LimitRange that has none.
+  const bool gets_name = !kind->custom && kind->kind == "LimitRange";
   if (metadata["name"].IsEmpty() && !gets_name)
     metadata["name"].Required("name or generateName is required");
   const Check name_rule = NameRule(*kind);

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_VALIDATION_VALIDATE_H_
 #define PORTCULLIS_VALIDATION_VALIDATE_H_
 
-// The validation that the API server runs between mutating and validating admission
-// (docs/validate.md). Pure and thread-safe; results live in the arena.
+// Reproduces the validation that the API server runs between mutating and validating admission
+// (docs/validate.md). It does no I/O and is thread-safe. Results live in the caller's arena.
 
 #include <cstdint>
 #include <span>
@@ -29,18 +29,21 @@ enum class Reason : std::uint8_t {
 
 struct FieldError {
   Reason reason = Reason::kInvalid;
-  std::string_view field;    // as the server names it; empty for the whole object
-  std::string_view message;  // `Invalid value: 0: must be between 1 and 65535, inclusive`
-  std::string_view source;   // the path in the manifest, for doc::ParsePath
+  // The field's path as the API server names it. It is empty for an error about the whole object.
+  std::string_view field;
+  // The message without the field, such as `Invalid value: 0: must be between 1 and 65535,
+  // inclusive`.
+  std::string_view message;
+  std::string_view source;  // the path in the manifest, for doc::ParsePath
 
-  // "field: message"
+  // Formats the error as "field: message".
   std::string ToString() const;
 };
 
-// How many of the server's rules were applied.
+// Says how completely an object was checked against the API server's rules.
 enum class RulesApplied : std::uint8_t {
   kNone,     // validation did not run, or the kind has no schema
-  kPartial,  // metadata only
+  kPartial,  // only some rules ran, often just those for metadata
   kFull,
 };
 
@@ -49,9 +52,9 @@ struct Result {
   std::span<const FieldError> errors;
 };
 
-// `object` is defaulted and completed (apiserver::CompleteForValidation). `old` is the stored
-// object on UPDATE, otherwise null. Type errors in built-in kinds are left to
-// apiserver::CheckDecode.
+// Validates `object`, which must already be defaulted and completed by
+// apiserver::CompleteForValidation. `old` is the stored object on UPDATE, and otherwise null. Type
+// errors in built-in kinds are left to apiserver::CheckDecode.
 Result Validate(const doc::Value& object, const doc::Value& old, const schema::TypeTable& types,
                 base::Arena& arena);
 

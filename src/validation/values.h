@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_VALIDATION_VALUES_H_
 #define PORTCULLIS_VALIDATION_VALUES_H_
 
-// Checks of single values that many kinds share: names, numbers, paths and addresses. Each reports
-// at the node that it is given.
+// Checks of single values that many kinds share: names, numbers, paths and addresses. Each check
+// reports its errors at the node that it is given.
 
 #include <cstdint>
 #include <optional>
@@ -17,7 +17,8 @@ namespace portcullis::validation {
 using Check = void (*)(const Node&);
 using NameSet = absl::flat_hash_set<std::string_view>;
 
-// Whether all of `text` matches a constant regular expression.
+// Returns true if all of `text` matches the regular expression `pattern`, which must be a valid
+// constant.
 bool MatchesPattern(std::string_view text, std::string_view pattern);
 inline bool HasPart(std::string_view text, std::string_view part) {
   return text.find(part) != std::string_view::npos;
@@ -25,7 +26,7 @@ inline bool HasPart(std::string_view text, std::string_view part) {
 
 void NotEmpty(const Node& node);
 void DnsLabel(const Node& node);
-void Dns1035Label(const Node& node);  // also starts with a letter
+void Dns1035Label(const Node& node);  // like DnsLabel, but must start with a letter
 void ServiceName(const Node& node);
 void KindName(const Node& node);
 void Subdomain(const Node& node);
@@ -34,9 +35,9 @@ void LabelValue(const Node& node);
 void PathSegment(const Node& node);
 void ConfigKey(const Node& node);
 void PortName(const Node& node);
-void Port(const Node& node);  // a number or a name
+void Port(const Node& node);  // accepts a port number or a port name
 
-void NonNegative(const Node& node);  // an integer or a quantity
+void NonNegative(const Node& node);  // checks an integer or a quantity
 void Positive(const Node& node);
 void AtMost(const Node& node, std::int64_t limit, std::string_view when = {});
 void InRange(const Node& node, std::int64_t low, std::int64_t high);
@@ -48,32 +49,37 @@ template <std::size_t kLimit>
 void MaxItems(const Node& node) {
   if (node.Count() > kLimit) node.TooMany(kLimit);
 }
-// 3 of both 3 and "3%".
+// Returns the number in an integer or a percentage: both 3 and "3%" give 3.
 std::int64_t NumberOrPercent(const Node& node);
 void CountOrPercent(const Node& node);
-void CountOrShare(const Node& node);  // at most 100%
+void CountOrShare(const Node& node);  // like CountOrPercent, but at most 100%
 
 void AbsolutePath(const Node& path);
 void NoBacksteps(const Node& node);
 void RelativePath(const Node& node);
 
-// As net.ParseIP read addresses before Go 1.17: leading zeros are allowed.
+// These two functions parse addresses as net.ParseIP did before Go 1.17, which allowed leading
+// zeros.
 std::optional<go::IpAddress> ParseLenientIp(std::string_view text);
 std::optional<go::IpPrefix> ParseLenientCidr(std::string_view text);
 void Ip(const Node& node);
 void Cidr(const Node& node);
-void ReachableIp(const Node& address);  // not loopback, link-local or unspecified
-// Newer fields also require the address to be written as Go prints it.
+// Checks that an IP address is not loopback, link-local or unspecified.
+void ReachableIp(const Node& address);
+// These two checks also require the address to be written as Go prints it. Newer API fields demand
+// that.
 void CanonicalIp(const Node& node);
 void CanonicalCidr(const Node& node);
 
-// Reports the items of a list whose non-empty `field` repeats.
+// Reports each item of a list whose `field` repeats that of an earlier item. Empty values are
+// ignored.
 void UniqueBy(const Node& list, std::string_view field);
 inline void UniqueNames(const Node& list) { UniqueBy(list, "name"); }
 void UniqueItems(const Node& list);
-// Forbids those of the space-separated `fields` that are set.
+// Reports a Forbidden error for each of the space-separated `fields` that is set.
 void ForbidFields(const Node& node, std::string_view fields, std::string_view detail);
-// Requires exactly one of `fields`; `what` is "volume" or "handler".
+// Checks that exactly one of the space-separated `fields` is set. `what` is the noun for the error
+// message: "volume" or "handler".
 void OneType(const Node& node, std::string_view fields, std::string_view what);
 
 }  // namespace portcullis::validation

@@ -1,4 +1,4 @@
-// HorizontalPodAutoscalers.
+// Validation rules for HorizontalPodAutoscalers.
 
 #include "base/text.h"
 #include "validation/builtin/rules.h"
@@ -39,7 +39,7 @@ void MetricSource(const Node& metric) {
       {"Pods", "pods"},
       {"Resource", "resource"},
       {"ContainerResource", "containerResource"}};
-  const bool several = metric.Count() > 2;  // beside `type`
+  const bool several = metric.Count() > 2;  // A valid metric has two fields: `type` and one source.
   for (const auto& [type, field] : kSources) {
     if (metric["type"] == type && !metric[field])
       metric[field].Required("must populate information for the given metric source");

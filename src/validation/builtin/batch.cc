@@ -1,4 +1,4 @@
-// Jobs and CronJobs.
+// Validation rules for Jobs and CronJobs.
 
 #include "doc/edit.h"
 #include "go/text.h"
@@ -24,7 +24,8 @@ void ManagedBy(const Node& node) {
     path.Invalid(Cat("Invalid path (regex used for validation is '", kPath, "')"));
 }
 
-// How many indexes a list such as "1,3-5" names; 0 after an error.
+// Returns how many indexes a list such as "1,3-5" names. If the list is malformed, reports an error
+// and returns 0.
 std::int64_t CountIndexes(const Node& list, std::int64_t completions) {
   const auto fail = [&](const auto&... words) {
     list.Invalid(Cat("error parsing succeededIndexes: ", words...));

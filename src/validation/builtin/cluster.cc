@@ -1,5 +1,5 @@
-// Small kinds that extend or describe a cluster: APIServices, RuntimeClasses, Leases, Events, Nodes
-// and CertificateSigningRequests.
+// Validation rules for small kinds that extend or describe a cluster: APIServices, RuntimeClasses,
+// Leases, Events, Nodes and CertificateSigningRequests.
 
 #include <set>
 
@@ -83,7 +83,8 @@ constexpr Rule kLeaseRows[] = {
     {"LeaseSpec", "leaseTransitions", kIfSet, NonNegative},
 };
 
-// The fields that both API groups have, under the names of the core group.
+// Checks the fields that Events have in both the core group and events.k8s.io. The caller passes
+// the fields whose names differ between the two groups.
 void CommonEvent(const Node& event, const Node& subject, const Node& reporter, const Node& note) {
   const Node about = subject["namespace"];
   const Node own = event["metadata"]["namespace"];

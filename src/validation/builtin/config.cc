@@ -1,4 +1,4 @@
-// ConfigMaps, Secrets and Namespaces. No message shows the value of a Secret.
+// Validation rules for ConfigMaps, Secrets and Namespaces. No message shows the value of a Secret.
 
 #include "go/encoding.h"
 #include "json/json.h"
@@ -31,7 +31,8 @@ void ConfigMap(const Node& object) {
 void DockerConfig(const Node& entry) {
   if (!entry) return entry.Required();
   const auto text = go::Base64Decode(entry.Text());
-  if (!text.ok()) return;  // a decoding error
+  // Invalid base64 is reported elsewhere, as an error in decoding the object.
+  if (!text.ok()) return;
   const auto parsed = json::Parse(*text, entry.context().arena);
   const Node redacted = entry.With("<secret contents redacted>");
   if (!parsed.ok()) return redacted.Invalid(parsed.error().message);
@@ -67,7 +68,8 @@ void NamespaceFinalizer(const Node& finalizer) {
   FinalizerDomain(finalizer.Unnamed());
 }
 
-// Checked by Pod Security admission, which is on by default.
+// Checks a Namespace's pod-security.kubernetes.io labels. In a cluster, Pod Security admission does
+// this, and it is on by default.
 void PodSecurityLabels(const Node& object) {
   constexpr std::string_view kPrefix = "pod-security.kubernetes.io/";
   for (const Node& label : object["metadata"]["labels"].Each()) {

@@ -1,4 +1,5 @@
-// A container by itself: ports, environment, mounts, probes and restart rules.
+// Validation rules that need only a single container: ports, environment variables, mounts, probes
+// and restart rules.
 
 #include <algorithm>
 
@@ -81,7 +82,8 @@ void ResourceField(const Node& reference) {
 
 void MountOptions(const Node& mount, const Node& container) {
   constexpr std::string_view kPropagations = "Bidirectional HostToContainer None";
-  if (mount.Count() == (mount["readOnly"] ? 3U : 2U)) return;  // name and mountPath are always set
+  // Return early if the mount has no fields beyond name, mountPath (both always set) and readOnly.
+  if (mount.Count() == (mount["readOnly"] ? 3U : 2U)) return;
   const Node options = mount.Unnamed();
   RelativePath(options["subPath"]);
   if (const Node expression = options["subPathExpr"]) {

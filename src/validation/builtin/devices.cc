@@ -1,5 +1,5 @@
-// The kinds of dynamic resource allocation that people write: DeviceClass, ResourceClaim and
-// ResourceClaimTemplate.
+// Validation rules for the kinds of dynamic resource allocation that users write: DeviceClass,
+// ResourceClaim and ResourceClaimTemplate.
 
 #include <cstddef>
 #include <string>
@@ -15,7 +15,8 @@ namespace {
 
 constexpr std::size_t kLongestDeviceText = std::size_t{10} << 10;
 
-// The server names the item, and not its field.
+// Reports requests with a duplicate name. Like the API server, it reports the error at the list
+// item and not at its `name` field.
 void DistinctRequests(const Node& requests) {
   NameSet seen;
   for (const Node& request : requests.Each()) {
@@ -44,7 +45,8 @@ void DeviceCount(const Node& request) {
     count.Invalid("must be greater than zero");
 }
 
-// Types and cost are not checked, so an object with a selector is only partially validated.
+// Checks only the syntax of a device selector's CEL expression, and not its types or cost. So an
+// object with a selector counts as partially validated.
 void SelectorSyntax(const Node& expression) {
   if (expression.Text().size() > kLongestDeviceText) return expression.TooLong(kLongestDeviceText);
   cel::ParserOptions options;

@@ -1,4 +1,4 @@
-// Endpoints and EndpointSlices.
+// Validation rules for Endpoints and EndpointSlices.
 
 #include <algorithm>
 
@@ -56,7 +56,8 @@ void SlicePorts(const Node& ports) {
   }
 }
 
-// An update may keep addresses that predate a rule.
+// Drops the errors in a list that an update leaves unchanged, because the API server lets stored
+// addresses stay even if they break a newer rule.
 void KeptAddresses(const Node& list) {
   if (list.IsUnchanged()) list.DropErrors();
 }

@@ -1,4 +1,4 @@
-// FlowSchemas and PriorityLevelConfigurations.
+// Validation rules for FlowSchemas and PriorityLevelConfigurations.
 
 #include <cmath>
 
@@ -36,7 +36,7 @@ void AccountOrAll(const Node& name) {
   if (name != "*") Subdomain(name);
 }
 
-// Whether the list has `*`, which must stand alone.
+// Returns true if the list contains `*`. Reports an error if it also has other entries.
 bool IsWildcard(const Node& list, std::string_view what) {
   if (!list.Contains("*")) return false;
   if (list.Count() > 1) list.Invalid(Cat("if '*' is present, must not specify other ", what));
@@ -86,7 +86,7 @@ void FlowRules(const Node& rules) {
     rules.Required("at least one of resourceRules and nonResourceRules has to be non-empty");
 }
 
-// `field` is set if and only if `type` has this value.
+// Checks that `field` is set if and only if the node's `type` field equals the argument `type`.
 void OnlyWithType(const Node& node, std::string_view field, std::string_view type) {
   if (node["type"] != type) return ForbidFields(node, field, {});
   if (!node[field]) node[field].Required();

@@ -1,4 +1,4 @@
-// Ingresses, IngressClasses, NetworkPolicies and ServiceCIDRs.
+// Validation rules for Ingresses, IngressClasses, NetworkPolicies and ServiceCIDRs.
 
 #include "schema/names.h"
 #include "validation/builtin/rules.h"

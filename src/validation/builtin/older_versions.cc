@@ -1,5 +1,6 @@
-// Newer fields, and the rules that only older versions have. A rule that an older version lacks has
-// its condition where it stands.
+// Removes the fields that an older Kubernetes version lacks, and holds the rules that only older
+// versions have. Rules that only newer versions have are in the other files, each with its own
+// version check.
 
 #include "validation/builtin/older_versions.h"
 
@@ -67,7 +68,8 @@ void ForEachNewerField(const Node& node, const schema::Schema& schema,
     const auto row = std::ranges::find(rows, name, &schema::FieldHistory::field);
     if (row != rows.end() && schema::TargetKubernetes() < row->kept_since) {
       visit(node.Field(name, entry.value), *row);
-      // A field that is only dropped is decoded first, so what it holds must be known.
+      // Skip the children of an unknown field. A field that is only dropped is decoded first, so
+      // its children must still be checked for unknown fields.
       if (schema::TargetKubernetes() < row->known_since) continue;
     }
     if (entry.value.is_map() || entry.value.is_list())
@@ -83,7 +85,8 @@ doc::Value WithoutNewerFields(const Node& object, const schema::Schema& schema) 
     doc::Path path = field.SourcePath();
     out = doc::RemoveAt(arena, out, path).value_or(out);
     if (row.type != "io.k8s.api.core.v1.Volume") return;
-    // The server drops the whole volume and its mounts, so the lack of a source is no error.
+    // The API server drops the whole volume and its mounts, so a volume left without a source is
+    // not an error. Give it an emptyDir so that it passes validation.
     path.pop_back();
     if (doc::ValueAt(out, path).size() > 1) return;
     path.emplace_back("emptyDir");

@@ -1,4 +1,5 @@
-// Pods and Pod templates: their own fields, and what containers refer to in them.
+// Validation rules for Pods and Pod templates: their own fields, and the references from containers
+// to volumes and claims.
 
 #include <algorithm>
 #include <set>
@@ -12,7 +13,8 @@
 namespace portcullis::validation {
 namespace {
 
-// An invalid volume cannot be mounted. A StatefulSet's claim templates count as volumes.
+// Checks that each volume mount and device names a volume of the Pod. An invalid volume counts as
+// missing. A StatefulSet's claim templates count as volumes.
 void VolumeReferences(const Node& spec) {
   absl::flat_hash_map<std::string_view, doc::Value> volumes;
   for (const Node& claim : spec.Root()["spec"]["volumeClaimTemplates"].Each()) {
@@ -64,7 +66,8 @@ void EnvFileVolumes(const Node& spec) {
 }
 
 void ClaimReferences(const Node& claims, const std::set<std::string_view>& declared) {
-  absl::flat_hash_map<std::string_view, NameSet> requests;  // "" stands for the whole claim
+  // The requests seen so far for each claim. The empty string stands for the whole claim.
+  absl::flat_hash_map<std::string_view, NameSet> requests;
   for (const Node& claim : claims.Each()) {
     const Node name = claim["name"].Unnamed();
     if (name.IsEmpty()) {
@@ -131,7 +134,8 @@ void HostPorts(const Node& spec) {
 }
 
 void InitContainer(const Node& container) {
-  absl::flat_hash_set<std::string> taken;  // init containers run one at a time
+  // Each init container gets its own set of host ports, because init containers run one at a time.
+  absl::flat_hash_set<std::string> taken;
   ClaimHostPorts(container, taken);
   if (container["restartPolicy"] == "Always") return;
   ForbidFields(container, "lifecycle livenessProbe readinessProbe startupProbe",
@@ -211,7 +215,8 @@ void PodAnnotations(const Node& annotations, const Node& spec) {
     cost.Invalid("must be a 32bit integer");
 }
 
-// Each ephemeral volume gets a claim named after the Pod and the volume.
+// Checks the names of the PersistentVolumeClaims that are created for ephemeral volumes. Each claim
+// is named after the Pod and the volume.
 void EphemeralClaimNames(const Node& pod) {
   absl::flat_hash_set<std::string> claims;
   const Node volumes = pod["spec"]["volumes"];

@@ -1,4 +1,4 @@
-// Roles and bindings.
+// Validation rules for Roles, ClusterRoles and their bindings.
 
 #include "validation/builtin/rules.h"
 

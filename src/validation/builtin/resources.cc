@@ -1,4 +1,4 @@
-// Compute resources: requests and limits, ResourceQuotas and LimitRanges.
+// Validation rules for compute resources: requests and limits, ResourceQuotas and LimitRanges.
 
 #include "absl/container/flat_hash_map.h"
 #include "go/text.h"
@@ -92,7 +92,9 @@ void Overhead(const Node& overhead) {
   OverheadAmounts(overhead, overhead.Field("limits", overhead.value()));
 }
 
-// The most that the containers need at one time: sidecars keep running, init containers do not.
+// Checks that the Pod-level `list` ("requests" or "limits") covers the most that the containers
+// need at one time. Sidecars keep running, but other init containers do not. Of the limits, only
+// huge pages are checked.
 void CoversContainers(const Node& spec, std::string_view list) {
   struct Need {
     schema::Quantity running, peak;
@@ -222,7 +224,8 @@ void LimitType(const Node& item) {
         "either minimum or maximum storage value is required, but neither was provided");
 }
 
-// `low` may not exceed `high`. The error is at `field` and shows the value of `shown`.
+// A rule for one LimitRange item: the value in the field named `low` may not exceed that in `high`.
+// The error is reported at `field` and quotes the value in `shown`.
 struct LimitOrder {
   std::string_view low, low_words, high, high_words, field, shown;
 };

@@ -1,14 +1,15 @@
 #ifndef PORTCULLIS_VALIDATION_BUILTIN_RULES_H_
 #define PORTCULLIS_VALIDATION_BUILTIN_RULES_H_
 
-// Rules of built-in kinds, as tables keyed by API type and field:
+// Defines the validation rules of built-in kinds as tables keyed by API type and field:
 //
 //   {"ContainerPort", "containerPort", kRequired, Port},
 //   {"ContainerPort ServicePort", "protocol", kRequired, "SCTP TCP UDP"},
 //   {"Toleration", Toleration},  // relates several fields
 //
-// One walk over the object and its schema applies them, so a rule holds wherever its type occurs.
-// A type's fields are checked before the type itself, whose rows run in the order of its table.
+// A single walk over the object and its schema applies the rules, so a rule holds wherever its type
+// occurs. Nested objects are checked before the object that contains them. The rules of one type
+// run in the order of their table.
 
 #include <cstdint>
 #include <span>
@@ -22,14 +23,14 @@
 namespace portcullis::validation {
 
 enum When : std::uint8_t {
-  kIfSet,     // checked unless absent
-  kIfFilled,  // checked unless absent or empty
-  kRequired,  // an error if absent or empty, otherwise checked
-  kAlways,    // checked even if absent
-  kEach,      // each item is checked
+  kIfSet,     // the field is checked unless it is absent
+  kIfFilled,  // the field is checked unless it is absent or empty
+  kRequired,  // an absent or empty field is an error; any other value is checked
+  kAlways,    // the field is checked even if it is absent
+  kEach,      // each item of the list or map is checked
 };
 
-// `types`, `fields` and `values` are separated by spaces.
+// One row of a rule table. `types`, `fields` and `values` are lists separated by spaces.
 struct Rule {
   constexpr Rule(std::string_view type_names, Check whole) : types(type_names), check(whole) {}
   constexpr Rule(std::string_view type_names, std::string_view field_names, When mode,
@@ -40,15 +41,18 @@ struct Rule {
       : types(type_names), fields(field_names), when(mode), values(supported), detail(if_missing) {}
 
   std::string_view types;
-  std::string_view fields;  // empty: `check` gets the whole object
+  std::string_view fields;  // if empty, `check` gets the whole object
   When when = kAlways;
   Check check = nullptr;
-  std::string_view values;  // of an enum, in the order of the server's message
-  std::string_view detail;  // of "Required value"
+  // The allowed values of an enum field, in the order in which the API server's message lists them.
+  std::string_view values;
+  std::string_view detail;  // text to append to a "Required value" error
 };
 
 struct RuleTable {
-  std::string_view package;  // of its types, in full or below io.k8s.api: "core.v1"
+  // The API package of the table's types, either in full or relative to io.k8s.api, such as
+  // "core.v1".
+  std::string_view package;
   std::span<const Rule> rules;
 };
 
@@ -63,7 +67,7 @@ void ApplyRules(const Node& node, const schema::Schema& schema);
 
 inline constexpr std::string_view kAppArmorAnnotation =
     "container.apparmor.security.beta.kubernetes.io/";
-// What the server adds to the Pod template of a Job.
+// The labels that the API server adds to the Pod template of a Job.
 inline constexpr std::string_view kJobLabels[] = {"controller-uid", "job-name",
                                                   "batch.kubernetes.io/controller-uid",
                                                   "batch.kubernetes.io/job-name"};
@@ -77,7 +81,8 @@ void ContainerResourceName(const Node& name);
 void OverheadAmounts(const Node& overhead, const Node& amounts);
 void CsiDriver(const Node& name);
 bool IsExtendedResource(std::string_view name);
-// Whether a claim or class of devices has a CEL expression at or below the node.
+// Returns true if there is a CEL expression at or below this node of a ResourceClaim,
+// ResourceClaimTemplate or DeviceClass.
 bool HasDeviceExpression(const Node& node);
 void SignerName(const Node& name);
 void DownwardField(const Node& reference, std::string_view supported);

@@ -13,7 +13,7 @@ namespace {
 struct CronField {
   std::int64_t first;
   std::int64_t last;
-  std::string_view names;  // of three letters each, from `first` on
+  std::string_view names;  // Three-letter names for the values, starting with the name for `first`.
 };
 constexpr CronField kCronFields[] = {{0, 59, ""},
                                      {0, 23, ""},
@@ -37,7 +37,7 @@ base::Result<std::int64_t> CronNumber(std::string_view text, const CronField& fi
   return number;
 }
 
-// FROM[-TO][/STEP]
+// Checks one range in a cron field, which has the form FROM[-TO][/STEP].
 base::Result<void> CronRange(std::string_view text, const CronField& field) {
   const auto fail = [&](const auto&... words) { return CronError(Cat(words..., ": ", text)); };
   const std::vector<std::string_view> parts = Split(text, '/');

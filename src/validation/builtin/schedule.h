@@ -1,15 +1,15 @@
 #ifndef PORTCULLIS_VALIDATION_BUILTIN_SCHEDULE_H_
 #define PORTCULLIS_VALIDATION_BUILTIN_SCHEDULE_H_
 
-// The schedule syntax of CronJobs. It differs from that of Kyverno's policies (functions/cron.h):
-// exactly five fields, no `L`, `W` or `#`, and `@every`.
+// Checks the schedule syntax of CronJobs. Unlike a schedule in a Kyverno policy (functions/cron.h),
+// it has exactly five fields, does not allow `L`, `W` or `#`, and does allow `@every`.
 
 #include <string>
 #include <string_view>
 
 namespace portcullis::validation {
 
-// Why the server rejects the schedule, or empty.
+// Returns why the API server rejects the schedule, or an empty string if it is valid.
 std::string ScheduleError(std::string_view schedule);
 
 }  // namespace portcullis::validation

@@ -1,4 +1,5 @@
-// Affinity, tolerations, topology spread, scheduling gates and PriorityClasses.
+// Validation rules for affinity, tolerations, topology spread, scheduling gates and
+// PriorityClasses.
 
 #include "absl/container/flat_hash_map.h"
 #include "base/join.h"
@@ -29,7 +30,8 @@ void NodeFieldRequirement(const Node& requirement) {
   for (const Node& value : values.Each()) Subdomain(value);
 }
 
-// Preferred terms may have any values.
+// Checks that the values in required node selector terms are valid label values. Preferred terms
+// may have any values.
 void RequiredTerms(const Node& terms) {
   if (schema::TargetKubernetes() < 33) return;
   for (const Node& term : terms.Each()) {
@@ -49,7 +51,8 @@ void LabelKeys(const Node& term) {
     ForbidFields(term, "matchLabelKeys mismatchLabelKeys",
                  "must not be specified when labelSelector is not set");
   for (const Node& key : term["matchLabelKeys"].Each()) {
-    // The server has already merged the key into a Pod's selector once.
+    // The API server merges each of matchLabelKeys into a Pod's selector before it validates, so
+    // one use of the key in the selector is expected.
     int uses = selector["matchLabels"][key.Text()] ? 1 : 0;
     for (const doc::Value& requirement : doc::Items(selector.value(), "matchExpressions"))
       uses += key == requirement.StringAt("key") ? 1 : 0;
@@ -92,7 +95,8 @@ void Toleration(const Node& toleration) {
     op.Invalid(
         "operator must be Exists when `key` is empty, which means \"match all values and all "
         "keys\"");
-  // Lt and Gt are behind a feature gate, yet the server lists them when it rejects them.
+  // The operators Lt and Gt are behind a feature gate. The API server rejects them, and yet its
+  // message lists them as supported.
   if (op == "Lt" || op == "Gt") return op.NotSupported("Equal Exists Lt Gt");
   if (op && op != "Equal") return op.NotSupported("Equal Exists");
   if (!schema::IsLabelValue(value))

@@ -1,4 +1,5 @@
-// Security contexts, host namespaces, operating systems, and the seccomp and AppArmor annotations.
+// Validation rules for security contexts, host namespaces, operating systems, and the seccomp and
+// AppArmor annotations.
 
 #include <algorithm>
 
@@ -20,7 +21,8 @@ void Escalation(const Node& context) {
     context.Invalid(Cat(kConflict, "`capabilities.Add` CAP_SYS_ADMIN"));
 }
 
-// A server without the feature resets the field.
+// Checks `procMount`. An API server without the feature gate ProcMountType resets the field, so it
+// accepts any value.
 void ProcMount(const Node& mount) {
   constexpr std::string_view kTypes = "Default Unmasked";
   if (!schema::TargetLacks("ProcMountType") && !IsOneOf(mount.Text(), kTypes))

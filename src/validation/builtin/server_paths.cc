@@ -9,7 +9,9 @@ namespace portcullis::validation {
 namespace {
 
 struct Respelling {
-  std::string_view needle;  // spares most paths the regular expression
+  // A substring that the path must contain. Testing it first avoids running the regular expression
+  // on most paths.
+  std::string_view needle;
   std::string_view pattern;
   std::string_view replacement;
 };

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_VALIDATION_BUILTIN_SERVER_PATHS_H_
 #define PORTCULLIS_VALIDATION_BUILTIN_SERVER_PATHS_H_
 
-// The server names some fields by a path that no manifest has: it leaves out an index, or uses an
-// older spelling. Rules report the real path, and this turns it into the server's.
+// Converts a field's real path into the path that the API server's errors use. The two differ for a
+// few fields, where the API server leaves out an index or uses an older spelling.
 
 #include <string_view>
 

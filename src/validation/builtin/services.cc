@@ -1,4 +1,5 @@
-// Services. Address ranges, node port ranges and IP families of a cluster are not known here.
+// Validation rules for Services. The cluster's address ranges, node port range and IP families are
+// unknown here, so they are not checked.
 
 #include "absl/container/flat_hash_map.h"
 #include "go/text.h"
@@ -42,7 +43,8 @@ void ClusterAddresses(const Node& spec) {
   const Node addresses = spec["clusterIPs"];
   const Node families = spec["ipFamilies"];
   if (!addresses) return;
-  // Manifests usually give the first address as clusterIP.
+  // Errors in the first address point to the line of `clusterIP`, because manifests usually set
+  // that field and not `clusterIPs`.
   const Node first = spec["clusterIP"].Unnamed().Field("clusterIPs", addresses.value()).Item(0);
   if (first != spec["clusterIP"].Text())
     addresses.Invalid(spec["clusterIP"] ? "first value must match `clusterIP`"

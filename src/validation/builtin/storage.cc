@@ -1,4 +1,4 @@
-// PersistentVolumes, PersistentVolumeClaims and StorageClasses.
+// Validation rules for PersistentVolumes, PersistentVolumeClaims and StorageClasses.
 
 #include <map>
 #include <set>
@@ -79,7 +79,8 @@ void ClassParameters(const Node& parameters) {
 
 void AllowedTopologies(const Node& terms) {
   using Term = std::map<std::string_view, std::set<std::string_view>>;
-  std::set<Term> seen = {Term()};  // the server calls an empty term a duplicate
+  // The set starts with an empty term, because the API server reports an empty term as a duplicate.
+  std::set<Term> seen = {Term()};
   for (const Node& term : terms.Each()) {
     const Node requirements = term["matchLabelExpressions"];
     UniqueBy(requirements, "key");
@@ -140,7 +141,8 @@ constexpr Rule kStorageRows[] = {
     {"TopologySelectorLabelRequirement", "values", kRequired, UniqueItems},
 };
 
-// The server reports them at the driver.
+// Checks a CSI driver's topologyKeys. Like the API server, it reports errors at the driver and not
+// at the key.
 void TopologyKeys(const Node& driver) {
   NameSet seen;
   for (const Node& key : driver["topologyKeys"].Each()) {

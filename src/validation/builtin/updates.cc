@@ -25,8 +25,9 @@ Node AtPath(Node node, std::string_view path) {
   return node;
 }
 
-// Compares as the server does: an empty list equals none, and quantities compare by amount.
-// `ignored` names fields that may differ, as "parent.field".
+// Returns true if the API server considers two values equal: an empty list equals an absent list,
+// and quantities are compared by amount. `ignored` lists the fields that may differ, each as
+// "parent.field".
 bool Same(const Node& a, const Node& b, std::string_view ignored = {},
           std::string_view parent = {}) {
   if (doc::DataEqual(a.value(), b.value())) return true;
@@ -58,7 +59,8 @@ bool Changed(const Node& node, std::string_view ignored = {}) {
 
 void Immutable(const Node& node, std::string_view ignored = {}) {
   if (!Changed(node, ignored)) return;
-  // The server prints whole templates here, which helps nobody.
+  // Long lists and objects are left out of the message. The API server prints whole templates here,
+  // which is unhelpful.
   const std::string shown = node ? node.Shown() : "null";
   node.Report(Reason::kInvalid, node.Count() != 0 && shown.size() > 200 ? "" : shown, kImmutable);
 }
@@ -94,7 +96,8 @@ bool HasItem(const Node& list, const Node& wanted, std::string_view ignored = {}
   return false;
 }
 
-// A Pod that waits at a scheduling gate may narrow its choice of nodes.
+// Checks that an update only narrows the Pod's choice of nodes. That is allowed while the Pod has
+// scheduling gates.
 void OnlyNarrows(const Node& spec) {
   const Node selector = spec["nodeSelector"];
   for (const Node& label : Stored(selector).Each()) {
@@ -175,7 +178,8 @@ void PodUpdate(const Node& pod) {
   };
   const Node old = spec_of(pod.Old().value());
   if (Same(spec_of(pod.value()), old, ignored)) return;
-  // A manifest lacks what the server derived from it on creation.
+  // A manifest lacks the fields that the API server filled in when the Pod was created, so compare
+  // again with those fields added.
   if (Same(spec_of(apiserver::ServerFill(pod.value(), schema::TypeTable::Builtin(), arena, {})),
            old, ignored))
     return;
@@ -212,7 +216,8 @@ void ServiceUpdate(const Node& service) {
 void ClaimUpdate(const Node& claim) {
   const Node spec = claim["spec"];
   const Node old = claim.Old();
-  // A claim that is known only from its manifest is taken to be bound, at the size it asked for.
+  // If the stored claim is known only from its manifest (its resourceVersion is then "1"), assume
+  // that it is bound and has the size that it requested.
   const bool assumed = old["metadata"]["resourceVersion"] == "1";
   std::string ignored = assumed || old["status"]["phase"] == "Bound"
                             ? "requests.storage spec.volumeAttributesClassName"
@@ -240,7 +245,7 @@ void ClaimUpdate(const Node& claim) {
   }
 }
 
-// The affinity as text, with beta node labels replaced by their successors.
+// Returns the node affinity as text, with beta node labels replaced by their stable successors.
 std::string WithStableLabels(const Node& affinity) {
   constexpr std::pair<std::string_view, std::string_view> kLabels[] = {
       {"failure-domain.beta.", "topology."},
@@ -296,7 +301,8 @@ void AttributesClassUpdate(const Node& object) {
   }
 }
 
-// A range of the other IP family may be added.
+// Checks an update of a ServiceCIDR. Existing ranges are immutable, but a range of the other IP
+// family may be added.
 void ServiceRangeUpdate(const Node& object) {
   const Node cidrs = object["spec"]["cidrs"];
   if (cidrs.Count() < Stored(cidrs).Count()) return Immutable(cidrs);
@@ -315,9 +321,11 @@ void EventUpdate(const Node& event) {
 
 struct UpdateRule {
   std::string_view kinds;
-  std::string_view immutable;  // paths
+  std::string_view immutable;  // space-separated paths of immutable fields
   Check check = nullptr;
-  std::string_view assigned = {};  // fields of spec, for WithAssignedFields
+  // The fields of `spec` that the cluster assigns. WithAssignedFields copies them from the stored
+  // object.
+  std::string_view assigned = {};
 };
 
 constexpr UpdateRule kUpdateRules[] = {

@@ -1,14 +1,14 @@
 #ifndef PORTCULLIS_VALIDATION_BUILTIN_UPDATES_H_
 #define PORTCULLIS_VALIDATION_BUILTIN_UPDATES_H_
 
-// What an UPDATE may not change. The stored object is Node::Old.
+// Checks that an UPDATE does not change immutable fields. Node::Old returns the stored object.
 
 #include "validation/node.h"
 
 namespace portcullis::validation {
 
-// The object with the fields that the cluster assigned and that a manifest leaves out, such as a
-// Job's selector or a claim's volumeName. `kubectl apply` keeps them.
+// Returns the updated object with the fields added that the cluster assigned and a manifest leaves
+// out, such as a Job's selector or a claim's volumeName. `kubectl apply` keeps those fields too.
 doc::Value WithAssignedFields(const Node& object);
 
 void CheckMetadataUpdate(const Node& metadata);

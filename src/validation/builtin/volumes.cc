@@ -1,4 +1,4 @@
-// Volume sources, of Pods and of PersistentVolumes.
+// Validation rules for the volume sources of Pods and PersistentVolumes.
 
 #include "go/text.h"
 #include "schema/names.h"
@@ -8,7 +8,7 @@ namespace portcullis::validation {
 namespace {
 
 void Volume(const Node& volume) {
-  if (volume.Count() != 2) {  // its name and one source
+  if (volume.Count() != 2) {  // A valid volume has two fields: its name and one source.
     OneType(volume,
             "emptyDir hostPath gitRepo gcePersistentDisk awsElasticBlockStore secret nfs iscsi "
             "glusterfs flocker persistentVolumeClaim rbd cinder cephfs quobyte downwardAPI fc "
@@ -18,7 +18,8 @@ void Volume(const Node& volume) {
   }
 }
 
-// The name of an iSCSI interface is made of the volume's name and the portal.
+// Checks the length of the iSCSI interface name, which is built from the volume's name and the
+// target portal.
 void IscsiInterface(const Node& owner) {
   const Node source = owner["iscsi"];
   if (!source["initiatorName"]) return;
@@ -36,7 +37,7 @@ void FileMode(const Node& mode) {
     mode.Invalid("must be a number between 0 and 0777 (octal), both inclusive");
 }
 
-// The kubelet keeps names that start with ".." for itself.
+// Checks the path of a file in a volume. The kubelet reserves names that start with "..".
 void FilePath(const Node& path) {
   RelativePath(path);
   if (path.Text().starts_with("..") && !path.Text().starts_with("../"))
@@ -227,7 +228,7 @@ constexpr Rule kVolumeRows[] = {
     {"Volume PersistentVolumeSpec", IscsiInterface},
     {"EmptyDirVolumeSource", "sizeLimit", kIfSet, SizeLimit},
     {"HostPathVolumeSource LocalVolumeSource", "path", kRequired, NoBacksteps},
-    // The leading space makes the empty string the first value.
+    // The leading space in the list of values makes the empty string an allowed value.
     {"HostPathVolumeSource", "type", kIfSet,
      " BlockDevice CharDevice Directory DirectoryOrCreate File FileOrCreate Socket"},
     {"SecretVolumeSource", "secretName", kRequired},

@@ -1,5 +1,5 @@
-// Deployments, ReplicaSets, StatefulSets, DaemonSets, ReplicationControllers and their disruption
-// budgets.
+// Validation rules for Deployments, ReplicaSets, StatefulSets, DaemonSets, ReplicationControllers
+// and PodDisruptionBudgets.
 
 #include "doc/edit.h"
 #include "go/text.h"
@@ -91,7 +91,8 @@ void PodManagement(const Node& policy) {
     policy.Invalid("must be 'OrderedReady' or 'Parallel'");
 }
 
-// Makes the errors of `volume` name it as the volume of this number.
+// Rewrites the paths of the errors in `volume` so that they start with
+// spec.template.spec.volumes[`number`].
 void Renumber(const Node& volume, std::size_t number) {
   if (!volume.HasErrors()) return;
   const std::string source = doc::RenderPath(volume.SourcePath());
@@ -103,12 +104,14 @@ void Renumber(const Node& volume, std::size_t number) {
   }
 }
 
-// The server validates the Pod that the controller will make. It has its own host name, and a
-// volume for each claim template, ahead of the other volumes and replacing those of the same name.
+// Adjusts a StatefulSet's errors, because the API server validates the Pod that the controller will
+// create. The controller sets that Pod's hostname and subdomain. It also adds a volume for each
+// claim template, which comes before the other volumes and replaces any volume of the same name.
 void StatefulPod(const Node& spec) {
   const Node pod = spec["template"]["spec"];
   if (schema::TargetKubernetes() < 34) {
-    // These versions leave the claims and most of the Pod to the controller.
+    // Before Kubernetes 1.34, the API server does not validate the claim templates or most of the
+    // Pod spec.
     spec["volumeClaimTemplates"].DropErrors();
     std::erase_if(spec.context().errors, [](const FieldError& error) {
       return error.source.starts_with("spec.template.spec") &&

@@ -1,4 +1,4 @@
-// Each default in a CRD's schema must be a valid value of its own field.
+// Checks that each default in a CRD's schema is a valid value for its field.
 
 #include <algorithm>
 
@@ -9,8 +9,9 @@ namespace portcullis::validation {
 namespace {
 
 bool HasUnknownFields(const doc::Value& value, const schema::Schema* schema, bool preserves) {
-  if (schema != nullptr && schema->origin != schema::Origin::kCustom) return false;  // metadata
-  // A list passes this on to its items.
+  // A built-in schema, such as that of `metadata`, is not checked here.
+  if (schema != nullptr && schema->origin != schema::Origin::kCustom) return false;
+  // A list passes x-kubernetes-preserve-unknown-fields on to its items.
   preserves = preserves || (schema != nullptr && schema->has(schema::Schema::kPreserveUnknown));
   if (value.is_list()) {
     return std::ranges::any_of(value.as_list(), [&](const doc::Value& item) {
@@ -26,18 +27,19 @@ bool HasUnknownFields(const doc::Value& value, const schema::Schema* schema, boo
 
 void DefaultsBelow(const Node& written, const schema::Schema* schema) {
   if (schema == nullptr || schema->origin != schema::Origin::kCustom) return;
-  // The server ignores x-kubernetes-int-or-string on an object or a list here.
+  // When it checks defaults, the API server ignores x-kubernetes-int-or-string on an object or a
+  // list.
   if (schema->kind == schema::NodeKind::kIntOrString &&
       IsOneOf(written["type"].Text(), "object array"))
     return;
   if (const Node value = written["default"]) {
     if (HasUnknownFields(value.value(), schema, false))
       value.Invalid("must not have unknown fields");
-    // Messages name fields from the default down.
+    // The default gets its own Context, so that the paths in messages are relative to the default.
     Context own(value.value(), {}, value.context().arena);
     ValidateDefault(Node(own), *schema);
     for (FieldError& error : own.errors) {
-      // The server writes `default.[0]`.
+      // For an item of a list, the API server writes the path as `default.[0]`.
       const bool is_item = error.field.starts_with('[');
       (is_item ? value.Named("default.") : value).Adopt(error);
     }
@@ -51,7 +53,8 @@ void DefaultsBelow(const Node& written, const schema::Schema* schema) {
 }  // namespace
 
 void ValidateDefaults(const Node& schema) {
-  base::ErrorList errors;  // all have been reported
+  // Errors in building the schema are not reported here, because earlier checks have reported them.
+  base::ErrorList errors;
   const schema::Schema* built =
       schema::BuildCustomSchema(schema.value(), {}, schema.context().arena, errors);
   if (errors.empty()) DefaultsBelow(schema, built);

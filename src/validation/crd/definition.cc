@@ -43,7 +43,8 @@ void DefinedGroup(const Node& group) {
   if (!HasPart(group.Text(), ".")) group.Invalid("should be a domain with at least one dot");
 }
 
-// Groups of the Kubernetes project need an annotation that says who approved the API.
+// Checks that a CRD in a k8s.io or kubernetes.io group has the annotation that says who approved
+// the API.
 void ApiApproval(const Node& definition) {
   constexpr std::string_view kAnnotation = "api-approved.kubernetes.io";
   const std::string group = Cat(".", definition["spec"]["group"].Text());
@@ -144,8 +145,9 @@ void SelectableFields(const Node& fields, const doc::Value& schema) {
     fields.Report(Reason::kTooMany, Cat(seen.size()), Cat("must have at most ", kMost, " items"));
 }
 
-// Calls `check` with `field` of each version, and the version. If all versions have the same value,
-// it is checked once, under the name `shared` in `spec`.
+// Calls `check` for each version of a CRD, with the version's `field` and the version itself. If
+// all versions have the same value, `check` is called only once, and errors use the path
+// `spec.<shared>`.
 template <typename Visit>
 void ForEachVersion(const Node& versions, std::string_view field, std::string_view shared,
                     const Visit& check) {
@@ -189,7 +191,8 @@ void DefinedVersions(const Node& versions) {
   }
   const Node first = versions.Unnamed().Item(0).Unnamed()["name"].Named("version");
   if (!first.IsEmpty()) ResourceWord(first);
-  // The server prints every schema here.
+  // These two errors omit the value. The API server prints all versions with their whole schemas
+  // here.
   if (names.size() != versions.Count())
     versions.Report(Reason::kInvalid, {}, "must contain unique version names");
   if (stored != 1)
@@ -199,7 +202,8 @@ void DefinedVersions(const Node& versions) {
       versions.Old()["status"]["storedVersions"].value());
   if (stored == 0 && in_storage.IsEmpty())
     in_storage.Report(Reason::kInvalid, "null", "must have at least one stored version");
-  bool is_first = in_storage.IsEmpty();  // a new CRD records its first storage version
+  // For a new CRD, the API server records only the first storage version in status.storedVersions.
+  bool is_first = in_storage.IsEmpty();
   for (const Node& version : versions.Each()) {
     if (stored < 2 || !version["storage"].IsTrue() || std::exchange(is_first, false)) continue;
     in_storage.Report(Reason::kInvalid, {},

@@ -1,5 +1,5 @@
-// The x-kubernetes-validations of a CRD: each must compile against its schema, and their estimated
-// cost must be within the server's budgets.
+// Checks the x-kubernetes-validations of a CRD. Each rule must compile against its schema, and the
+// estimated cost must be within the API server's budgets.
 
 #include <algorithm>
 #include <memory>
@@ -30,7 +30,8 @@ std::string OverBudget(std::string_view what, std::uint64_t cost, std::uint64_t 
              "arrays, maps, and strings are declared)");
 }
 
-// The most values that a schema's items or properties describe; nothing if it sets no limit.
+// Returns how many values each child schema can describe: maxItems for a list, maxProperties for a
+// map, and otherwise 1. Returns nullopt for a list or map without a limit.
 std::optional<std::uint64_t> MostChildren(const Node& schema) {
   const bool is_list = schema["type"] == "array";
   if (!is_list && (schema["type"] != "object" || !schema["additionalProperties"])) return 1;
@@ -42,14 +43,19 @@ std::optional<std::uint64_t> MostChildren(const Node& schema) {
 class RuleCompiler {
  public:
   struct Place {
-    std::optional<std::uint64_t> copies = 1;  // values of this schema in one object
+    // How many values of this schema one object can hold, or nullopt if there is no limit.
+    std::optional<std::uint64_t> copies = 1;
     std::shared_ptr<const RuleTypes> types = {};
-    const RuleType* self = nullptr;      // null until a schema has rules
-    const Node* uncorrelated = nullptr;  // the outermost list whose items have no old value
+    // The type of `self`. It is null until the walk reaches a schema with rules.
+    const RuleType* self = nullptr;
+    // The outermost enclosing list whose items cannot be matched with their old values. Rules
+    // inside it cannot use `oldSelf`.
+    const Node* uncorrelated = nullptr;
     bool is_root = true;
   };
 
-  // The stored rules of an `unchanged` schema may use any library, and are not limited one by one.
+  // If the schema is `unchanged` from the stored CRD, its rules may use any CEL library, and the
+  // cost limit for a single rule does not apply.
   explicit RuleCompiler(bool unchanged)
       : unchanged_(unchanged),
         libraries_(unchanged ? cel::kStoredExpressions : schema::NewExpressionsVersion()) {}
@@ -154,7 +160,7 @@ class RuleCompiler {
   }
 
   bool unchanged_;
-  int libraries_;  // as cel::KubernetesBase takes it
+  int libraries_;  // the version argument for cel::KubernetesBase
   std::uint64_t total_ = 0;
   std::vector<Costly> expensive_;
 };

@@ -22,7 +22,7 @@ constexpr std::uint64_t kNewList = 10;
 constexpr std::uint64_t kNewMap = 30;
 constexpr std::uint64_t kNewMessage = 40;
 
-// The bytes, items or entries of a value.
+// The range of possible sizes of a value, in bytes, items or entries.
 struct Extent {
   std::uint64_t least = 0;
   std::uint64_t most = kUnboundedCost;
@@ -39,7 +39,7 @@ std::uint64_t Scaled(std::uint64_t size, double factor) {
   return scaled >= 0x1p64 ? kUnboundedCost : static_cast<std::uint64_t>(scaled);
 }
 
-// The members of a list or map that the rule itself builds.
+// The sizes of the keys and values in a list or map that the rule itself builds.
 struct Contents {
   bool is_list = true;
   Extent key;
@@ -51,7 +51,7 @@ std::optional<Contents> Either(const std::optional<Contents>& a, const std::opti
   return Contents{a->is_list, Either(a->key, b->key), Either(a->value, b->value)};
 }
 
-// From a variable down to a value: {"self", "ports", "@items", "name"}.
+// The path from a CEL variable down to a value, such as {"self", "ports", "@items", "name"}.
 using Route = std::vector<std::string_view>;
 
 Route Extended(Route route, std::string_view step) {
@@ -59,26 +59,26 @@ Route Extended(Route route, std::string_view step) {
   return route;
 }
 
-// What is known about the value of a subexpression.
+// The estimated cost of a subexpression, and what is known about its value.
 struct Estimate {
   std::uint64_t cost = 0;
   std::optional<Extent> size = {};
   Route route = {};
   std::optional<Contents> contents = {};
   const cel::Type* type = nullptr;
-  std::optional<std::uint64_t> literal = {};  // an integer constant
+  std::optional<std::uint64_t> literal = {};  // set if the value is a non-negative integer constant
 
   Extent Size() const { return size.value_or(Extent{}); }
   std::uint64_t Most() const { return Size().most; }
 };
 
-// Of a call itself, without its operands.
+// The cost of a call, not counting its operands, and the size of its result.
 struct CallCost {
   std::uint64_t cost = 1;
   std::optional<Extent> size = {};
 };
 
-// The receiver, if any, is the first operand.
+// The operands of a call. For a method call, the receiver is the first operand.
 using Operands = std::span<const Estimate>;
 
 bool IsScalarType(const cel::Type& type) {
@@ -156,7 +156,8 @@ std::optional<CallCost> KubernetesTextCost(std::string_view function, std::strin
       CappedSum(function == "containsIP" ? 4 : 7, id.ends_with("_string") ? Scan(operands[1]) : 0)};
 }
 
-// Addresses, quantities and the like are compared in constant time.
+// Returns true for a type from a Kubernetes CEL library, such as an IP address or a quantity. Such
+// values are compared in constant time.
 bool IsLibraryValue(const Estimate& operand) {
   return operand.type->name.starts_with("net.") || operand.type->name.starts_with("kubernetes.");
 }
@@ -200,7 +201,8 @@ class CostEstimator {
   }
 
  private:
-  // Like the server, this takes any first step for `self`.
+  // Returns the size that the schema allows for the value at `route`. Like the API server, it
+  // assumes that the route starts at `self`, whichever variable it names.
   std::optional<Extent> SizeAt(const Route& route) const {
     if (route.empty()) return std::nullopt;
     const RuleType* at = &self_;
@@ -309,7 +311,8 @@ class CostEstimator {
     const std::uint64_t turns = CappedProduct(range.Most(), CappedSum(condition.cost, step.cost));
     out.cost = CappedSum(CappedSum(range.cost, start.cost), CappedSum(out.cost, turns));
     out.route.clear();
-    // A binding, as sortBy makes one, has no turns and is as large as its result.
+    // A loop over an empty list literal only binds a variable, as the sortBy macro does. Its size
+    // is that of its result expression.
     if (rule_.ast.node(loop.range).kind == ExprKind::kList && range.Most() == 0) return out;
     const ExprKind first = rule_.ast.node(loop.init).kind;
     const bool collects = first == ExprKind::kList || first == ExprKind::kMap;
@@ -318,7 +321,7 @@ class CostEstimator {
     return out;
   }
 
-  // The size of one item of a list.
+  // Returns the largest possible size of one item of a list.
   std::uint64_t LongestItem(const Estimate& list) const {
     if (list.route.empty()) return kUnboundedCost;
     return SizeAt(Extended(list.route, "@items")).value_or(Extent{}).most;
@@ -364,7 +367,7 @@ class CostEstimator {
               .size = Either(operands[1].Size(), operands[2].Size()),
               .contents = Either(operands[1].contents, operands[2].contents)};
     }
-    // Any of the overloads that fit the types may be the one that runs.
+    // Any overload that fits the operand types may run, so take the highest cost among them.
     Estimate out{.cost = reference.overloads.empty() ? 1U : 0U};
     for (const cel::OverloadDecl* overload : reference.overloads) {
       const std::string_view id = overload->spec->id;
@@ -382,7 +385,8 @@ class CostEstimator {
 
   const cel::CheckedAst& rule_;
   const RuleType& self_;
-  std::vector<std::pair<std::string_view, Estimate>> locals_;  // the innermost last
+  // The loop variables in scope, with the innermost last.
+  std::vector<std::pair<std::string_view, Estimate>> locals_;
 };
 
 }  // namespace

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_VALIDATION_CRD_RULE_COST_H_
 #define PORTCULLIS_VALIDATION_CRD_RULE_COST_H_
 
-// The most that a CRD's rule can cost, as the API server estimates it when the CRD is written.
-// Sums and products stop at kUnboundedCost. Pure.
+// Estimates the worst-case cost of a CRD's CEL rule, as the API server does when the CRD is
+// written. Sums and products saturate at kUnboundedCost.
 
 #include <cstdint>
 #include <limits>
@@ -22,7 +22,8 @@ inline std::uint64_t CappedProduct(std::uint64_t a, std::uint64_t b) {
   return b != 0 && a > kUnboundedCost / b ? kUnboundedCost : a * b;
 }
 
-// For one evaluation, in which `self` and `oldSelf` have the type `self`.
+// Returns the worst-case cost of evaluating the rule once. The argument `self` is the type of the
+// CEL variables `self` and `oldSelf`.
 std::uint64_t EstimateCost(const cel::CheckedAst& rule, const RuleType& self);
 
 }  // namespace portcullis::validation

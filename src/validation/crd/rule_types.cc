@@ -52,7 +52,8 @@ std::optional<RuleType> ScalarType(const doc::Value& schema) {
   return std::nullopt;
 }
 
-// Whether the schema itself declares all that rules can read of any resource.
+// Returns true if the schema itself declares the fields that rules can read on every resource:
+// kind, apiVersion, metadata.name and metadata.generateName.
 bool DeclaresResourceFields(const doc::Value& schema) {
   const auto has = [&](std::initializer_list<std::string_view> keys) {
     return doc::LookupKeys(schema, keys) != nullptr;
@@ -91,7 +92,8 @@ const RuleType* RuleTypes::Make(const doc::Value& schema, const std::string& nam
     return is_list ? nullptr : MakeObject(schema, name, is_resource);
   const RuleType* element = Make(*inner, name + (is_list ? ".@idx" : ".@elem"), IsEmbedded(*inner));
   if (element == nullptr) return nullptr;
-  // Each item needs a comma, and each entry a key as well.
+  // Estimate how many elements fit into a request. In JSON, each list item also needs a comma, and
+  // each map entry needs a key as well.
   const std::uint64_t fitting = kLongestString / (element->min_json_bytes + (is_list ? 1 : 6));
   return &types_.emplace_back(RuleType{
       is_list ? pool_.List(element->type) : pool_.Map(&cel::types::kString, element->type),

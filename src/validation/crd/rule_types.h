@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_VALIDATION_CRD_RULE_TYPES_H_
 #define PORTCULLIS_VALIDATION_CRD_RULE_TYPES_H_
 
-// The type of `self` in the rules of a CRD, with the sizes from which their cost is estimated.
-// The types borrow the names in the schema. Immutable once made.
+// Derives the CEL type of `self` from a CRD's schema, together with the sizes that are needed to
+// estimate a rule's cost. The types point to names in the schema, which must outlive them. They are
+// immutable once built.
 
 #include <cstdint>
 #include <deque>
@@ -15,27 +16,30 @@
 
 namespace portcullis::validation {
 
-// The largest request that the API server reads, which bounds whatever a schema leaves unbounded.
+// The size of the largest request that the API server reads. It limits every value for which a
+// schema sets no limit.
 inline constexpr std::uint64_t kMaxRequestBytes = 3'145'728;
 
 struct RuleType {
   const cel::Type* type = nullptr;
-  std::uint64_t max_size = 0;                                       // items, entries or bytes
-  std::uint64_t min_json_bytes = 2;                                 // of the smallest value
-  const RuleType* element = nullptr;                                // of a list or a map
-  std::map<std::string, const RuleType*, std::less<>> fields = {};  // by escaped name
+  std::uint64_t max_size = 0;         // The most items, entries or bytes that a value can have.
+  std::uint64_t min_json_bytes = 2;   // The size of the smallest possible value as JSON.
+  const RuleType* element = nullptr;  // The type of a list's items or a map's values.
+  // An object's fields, keyed by their names as escaped for CEL.
+  std::map<std::string, const RuleType*, std::less<>> fields = {};
 
-  // Null if there is none.
+  // Returns the type of a field, or null if there is no such field.
   const RuleType* Field(std::string_view name) const;
 };
 
 class RuleTypes final : public cel::TypeProvider {
  public:
-  // `is_resource`: the value also has apiVersion, kind and a name. `bare_keywords`: a rule may
-  // write `self.namespace` for `self.__namespace__`.
+  // Builds the types for `schema`. If `is_resource` is true, the value also has apiVersion, kind
+  // and metadata with a name. If `bare_keywords` is true, a rule may write `self.namespace` instead
+  // of `self.__namespace__`.
   RuleTypes(const doc::Value& schema, bool is_resource, bool bare_keywords);
 
-  // Null if the schema gives its values no type.
+  // Returns the type of `self`, or null if the schema gives its values no type.
   const RuleType* root() const { return root_; }
 
   bool HasType(std::string_view type_name) const override { return objects_.contains(type_name); }

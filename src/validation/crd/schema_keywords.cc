@@ -1,4 +1,4 @@
-// What a CRD's schema may say: the supported keywords, and the conditions for being structural.
+// Checks that a CRD's schema uses only supported keywords, and that it is a structural schema.
 
 #include <algorithm>
 #include <utility>
@@ -120,13 +120,15 @@ void RuleFields(const Node& rule, const Node& schema) {
     path.Invalid("must be a valid path");
 }
 
-// The keywords of each schema by itself.
+// Walks a schema and its nested schemas, and checks the keywords of each one separately.
 class KeywordCheck {
  public:
   struct Place {
     int depth = 0;
-    bool in_metadata = false;           // apiVersion, kind or metadata of a resource
-    std::string_view no_defaults = {};  // why there may be none
+    bool in_metadata = false;  // True inside the apiVersion, kind or metadata field of a resource.
+    // If defaults are forbidden here, this is the end of the error message, such as "in top-level
+    // kind".
+    std::string_view no_defaults = {};
   };
 
   void Visit(const Node& schema, Place place) {
@@ -164,7 +166,8 @@ class KeywordCheck {
     Visit(additional, place);
   }
 
-  // False if the schema has keywords that make its structure meaningless.
+  // Returns false if the schema has unsupported keywords, such as `$ref`, that make it pointless to
+  // check its structure.
   bool is_readable() const { return is_readable_; }
   bool has_dialect() const { return has_dialect_; }
 
@@ -199,10 +202,11 @@ class KeywordCheck {
   }
 
   bool is_readable_ = true;
-  bool has_dialect_ = false;  // `$schema`
+  bool has_dialect_ = false;  // true if the keyword `$schema` was found
 };
 
-// `anyOf: [{type: integer}, {type: string}]`, the one place where a junctor may give types.
+// Returns true for `anyOf: [{type: integer}, {type: string}]`. This is the only case in which a
+// schema under anyOf, allOf, oneOf or not may set a type.
 bool IsIntOrStringChoice(const Node& choices) {
   const auto is = [&](std::size_t index, std::string_view type) {
     return choices.Item(index).Count() == 1 && choices.Item(index)["type"] == type;
@@ -225,7 +229,8 @@ void ValueConstraints(const Node& schema, bool is_nested, bool may_choose_types)
     pattern.Invalid("must be a valid regular expression, but isn't: " + regex.error().message);
 }
 
-// A schema under a junctor may restrict values, but not describe them.
+// Checks a schema under allOf, anyOf, oneOf or not. It may restrict values, but may not have
+// descriptive keywords such as `type` or `default`.
 void OnlyConstrains(const Node& schema, bool may_choose_types) {
   static constexpr std::pair<std::string_view, std::string_view> kDescriptive[] = {
       {"empty", "type title description x-kubernetes-list-map-keys x-kubernetes-validations"},
@@ -249,7 +254,8 @@ void OnlyConstrains(const Node& schema, bool may_choose_types) {
   }
 }
 
-// Whatever a junctor at the root constrains must also be declared outside it.
+// Checks that every field that is constrained under a root-level allOf, anyOf, oneOf or not is also
+// declared in the schema outside of those keywords.
 void IsDeclared(const Node& constraint, const Node& declared) {
   if (!declared) return declared.Required("because it is defined in " + constraint.FieldPath());
   ForEachJunctor(constraint,
@@ -278,7 +284,8 @@ void ResourceFields(const Node& schema, bool is_root) {
         "specified");
 }
 
-// `role` ends the message about a missing type; it is empty at the root.
+// Checks that a schema is structural. `role` is the end of the error message for a missing type,
+// such as "array items". It is empty for the root.
 void Structure(const Node& schema, std::string_view role) {
   const bool is_root = role.empty();
   const Node type = schema["type"];
@@ -328,7 +335,8 @@ void RootWithStatus(const Node& schema) {
                 "subresource is enabled");
 }
 
-// Takes `.name` or `['name']` from the front of `path`. Returns an error, or nothing.
+// Removes `.name` or `['name']` from the front of `path`, and stores the name in `name`. Returns an
+// error message, or an empty string on success.
 std::string TakeStep(std::string_view& path, bool allows_brackets, std::string& name) {
   const std::size_t end = std::min(path.find_first_of(".[]", 1), path.size());
   if (path.starts_with('.')) {
@@ -374,7 +382,8 @@ void ValidateSchema(const Node& schema, bool has_status, bool unchanged) {
   if (keywords.has_dialect() && !schema.HasErrors())
     schema.With("").Invalid("OpenAPIV3Schema 'schema' is not supported");
   if (!keywords.is_readable()) return;
-  // Each step relies on those before it.
+  // Defaults are checked only if the structure is valid, and CEL rules only if the defaults are
+  // valid too.
   const auto& errors = schema.context().errors;
   const std::size_t before = errors.size();
   const auto is_sound = [&] { return errors.size() == before && before < Context::kMaxErrors; };

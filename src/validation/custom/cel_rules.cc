@@ -26,8 +26,9 @@ std::span<const doc::Value> RulesOf(const schema::Schema& schema) {
              : doc::Items(*schema.constraints, "x-kubernetes-validations");
 }
 
-// The server type-checks rules when the CRD is created. Here `self` is dynamic, so that one program
-// serves every node with the same rule.
+// Returns the CEL environment for rules. The API server type-checks rules when the CRD is created.
+// Here `self` has the type `dyn`, so that one compiled program serves every schema node with the
+// same rule.
 std::shared_ptr<const cel::Env> RuleEnvironment(bool optional_old) {
   auto env = std::make_shared<cel::Env>(cel::KubernetesBase());
   env->options.homogeneous_aggregates = false;
@@ -67,7 +68,8 @@ doc::Value TypedString(const doc::Value& value, std::string_view format, base::A
     const auto time =
         go::ParseRfc3339(Cat(text, format == "date" ? "T00:00:00Z" : ""), go::TimeRules::kLenient);
     if (time) return doc::Value::Timestamp(time->seconds, time->nanos, time->offset_minutes);
-    // The format accepts a few spellings that rules cannot read, such as a lowercase "t".
+    // The schema's format check accepts a few spellings that CEL cannot parse, such as a lowercase
+    // "t". Those become CEL errors.
     if (const auto local = go::ParseTime("2006-01-02T15:04:05", text); !local.ok()) {
       return doc::Value::Error(arena.New<doc::ErrorRep>(arena.Join(
           {"Invalid ", format, " formatted string ", text, ": ", local.error().message})));
@@ -79,8 +81,9 @@ doc::Value TypedString(const doc::Value& value, std::string_view format, base::A
   return value;
 }
 
-// The value as rules see it: formats become CEL types, property names are escaped, null properties
-// are absent, and sets and map lists compare without regard to order.
+// Converts a value into the form that CEL rules see. Strings with a format become CEL types,
+// property names are escaped, and null properties are removed. Lists of type set or map are marked
+// to compare without regard to order.
 doc::Value Typed(const doc::Value& value, const schema::Schema* schema, base::Arena& arena) {
   using schema::NodeKind;
   if (schema == nullptr) return value;
@@ -90,8 +93,8 @@ doc::Value Typed(const doc::Value& value, const schema::Schema* schema, base::Ar
   if (value.tag() == doc::Tag::kDouble && schema->kind == NodeKind::kInteger &&
       std::abs(value.as_double()) < 0x1p53)
     return doc::Value::Int(static_cast<std::int64_t>(value.as_double()));
-  if (value.is_list() &&
-      DeclaredType(*schema) == "string") {  // passes the schema if it has a format
+  // The schema check accepts a list in place of a string that has a format, but CEL does not.
+  if (value.is_list() && DeclaredType(*schema) == "string") {
     return doc::Value::Error(
         arena.New<doc::ErrorRep>("invalid data, expected string, got []interface {}"));
   }
@@ -116,7 +119,8 @@ doc::Value Typed(const doc::Value& value, const schema::Schema* schema, base::Ar
   return fields.Build(arena);
 }
 
-// Follows a rule's fieldPath, such as `.spec.labels['a.b']`.
+// Returns the node at which a failed rule is reported, by following the rule's fieldPath, such as
+// `.spec.labels['a.b']`.
 Node Blamed(Node node, const schema::Schema* schema, std::string_view field_path) {
   const auto path = doc::ParsePath(field_path.substr(field_path.starts_with('.') ? 1 : 0));
   if (!path.ok()) return node;

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_VALIDATION_CUSTOM_CEL_RULES_H_
 #define PORTCULLIS_VALIDATION_CUSTOM_CEL_RULES_H_
 
-// x-kubernetes-validations: the CEL rules of one custom resource, which share a cost budget.
+// Evaluates the CEL rules (x-kubernetes-validations) of one custom resource, which share a cost
+// budget.
 
 #include <cstdint>
 #include <optional>
@@ -15,15 +16,18 @@ namespace portcullis::validation {
 
 class CelRules {
  public:
-  // Evaluates the rules of one schema node. `old` is the value that `node` replaces, or null.
-  // `unchanged`: the update leaves it as it is, so only transition rules can fail it.
+  // Evaluates the rules of one schema node. `old` is the value that `node` replaces, or null. If
+  // `unchanged` is true, the update keeps the value, so only transition rules (which read
+  // `oldSelf`) can reject it.
   void Check(const Node& node, const schema::Schema& schema, const doc::Value& old, bool unchanged);
 
  private:
-  // Whether the rule is false. Errors of evaluation are reported at `typed`.
+  // Returns true if the rule evaluates to false. An evaluation error is reported at the node
+  // `typed`, and the function then returns false.
   bool Fails(const cel::Program& program, cel::Activation& variables, const Node& rule,
              const Node& typed);
-  // Nothing if the budget ran out.
+  // Returns the message for a failed rule, or nullopt if its messageExpression exceeded a cost
+  // limit.
   std::optional<std::string> Message(cel::Activation& variables, const Node& rule,
                                      const Node& typed);
   bool Spend(std::uint64_t cost);

@@ -50,7 +50,8 @@ bool IsHostname(std::string_view text) {
          });
 }
 
-// RFC 5322: an address, alone or in angle brackets after a display name.
+// Returns true for an RFC 5322 email address, either alone or in angle brackets after a display
+// name.
 bool IsEmail(std::string_view text) {
   constexpr std::string_view kAtom = R"([^\x00-\x20\x7f()<>\[\]:;@\\,."]+)";
   constexpr std::string_view kQuoted = R"("([^"\\]|\\.)+")";
@@ -61,7 +62,7 @@ bool IsEmail(std::string_view text) {
                                                  "|[. \t])*<", address, R"(>)(\s*\(.*\))?)"));
 }
 
-// The sum of `term(digit, position from the right)`.
+// Returns the sum of `term(digit, position)` over all digits. Positions count from 0 at the right.
 template <typename Term>
 int Checksum(std::string_view digits, const Term& term) {
   int sum = 0;
@@ -108,9 +109,9 @@ bool IsRgbColor(std::string_view text) {
 }
 
 struct Format {
-  std::string_view name;  // without dashes
+  std::string_view name;  // the format's name, with dashes removed
   bool (*accepts)(std::string_view);
-  std::string_view pattern = {};  // if there is no function
+  std::string_view pattern = {};  // a regular expression, used if `accepts` is null
 };
 
 constexpr Format kFormats[] = {

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_VALIDATION_CUSTOM_FORMATS_H_
 #define PORTCULLIS_VALIDATION_CUSTOM_FORMATS_H_
 
-// The string formats of CRD schemas.
+// Checks strings against the `format` keyword of CRD schemas.
 
 #include <cstdint>
 #include <optional>
@@ -9,11 +9,13 @@
 
 namespace portcullis::validation {
 
-// True for a format that the API server does not know: it ignores those.
+// Returns true if `text` has the given format. It also returns true for an unknown format, because
+// the API server ignores those.
 bool HasFormat(std::string_view text, std::string_view format);
 bool IsKnownFormat(std::string_view format);
 
-// Nanoseconds of `format: duration`: Go's syntax, or words as in "3 days 4h".
+// Parses a string with `format: duration` into nanoseconds. It accepts Go's syntax, and also units
+// as words, as in "3 days 4h".
 std::optional<std::int64_t> ParseSchemaDuration(std::string_view text);
 
 }  // namespace portcullis::validation

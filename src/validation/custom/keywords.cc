@@ -19,7 +19,8 @@ double AsDouble(const doc::Value& number) {
   return number.is_int() ? static_cast<double>(number.as_int()) : number.as_double();
 }
 
-// With the tolerance that lets 0.3 be a multiple of 0.1.
+// Returns true if `number` is an integer, within a small tolerance so that 0.3 counts as a multiple
+// of 0.1.
 bool IsWhole(double number) {
   return std::abs(number) < 0x1p53 &&
          std::abs(number - std::round(number)) <= 1e-9 * std::abs(number);
@@ -29,7 +30,7 @@ void Should(const Node& node, const std::string& what) {
   node.Invalid(Cat(node.FieldPath(), " in body should ", what));
 }
 
-// The server attributes some errors to no field.
+// Reports an error with an empty field path, as the API server does for some errors.
 void Unattributed(const Node& node, const std::string& detail) {
   auto& errors = node.context().errors;
   const std::size_t before = errors.size();
@@ -43,7 +44,8 @@ void WrongType(const Node& node, std::string_view wanted, std::string_view found
               Cat(node.FieldPath(), " in body must be of type ", wanted, ": ", shown));
 }
 
-// The format, if it means something for the type.
+// Returns `format` if the target Kubernetes version checks it for this type, and otherwise an empty
+// string.
 std::string_view EffectiveFormat(std::string_view type, std::string_view format) {
   const int target = schema::TargetKubernetes();
   if ((target < 36 && (type == "integer" || type == "number")) ||
@@ -79,7 +81,7 @@ void TypeAndFormat(const Node& node, std::string_view type, std::string_view dec
   if (value.is_number() &&
       (type == "number" || (type.starts_with("integer") && IsWhole(AsDouble(value)))))
     return;
-  // The server lets a list pass for a string that has a format.
+  // The API server accepts a list in place of a string that has a format.
   if (value.is_list() && type == "string" && !format.empty()) return;
   if (format.empty() || !node || value.is_string() || value.is_list())
     return WrongType(node, type, found);
@@ -102,7 +104,8 @@ void StringKeywords(const Node& node, const Node& keywords) {
 }
 
 void NumberKeywords(const Node& node, const Node& keywords) {
-  // Against an integer the server cuts off a keyword's fraction.
+  // When the value is an integer, the API server truncates minimum, maximum and multipleOf to
+  // integers too.
   const auto operand = [&](std::string_view name) {
     const Node keyword = keywords[name];
     if (!keyword.value().is_number()) return keyword.With(doc::Value());
@@ -150,7 +153,8 @@ void EnumKeyword(const Node& node, std::span<const doc::Value> allowed) {
 
 int ApplyKeywords(const Node& node, const Node& keywords);
 
-// A schema below allOf, anyOf, oneOf or not. Returns how many values it reached.
+// Checks a value against a schema under allOf, anyOf, oneOf or not. Returns how many values were
+// checked, including nested ones.
 int Subschema(const Node& node, const Node& keywords) {
   if (!keywords) return 0;
   if (node) TypeAndFormat(node, keywords["type"].Text(), keywords["format"].Text());
@@ -159,7 +163,9 @@ int Subschema(const Node& node, const Node& keywords) {
 
 struct Alternatives {
   int valid = 0;
-  std::vector<FieldError> closest;  // of the first invalid one among those that reached furthest
+  // The errors of the closest invalid alternative, which is the one that checked the most values.
+  // The first wins a tie.
+  std::vector<FieldError> closest;
 };
 
 Alternatives TryEach(const Node& node, std::span<const doc::Value> schemas) {

@@ -23,11 +23,16 @@ using schema::Schema;
 struct Position {
   Node node;
   const Schema& schema;
-  const doc::Value* old;  // null: none, or an item of a list whose items cannot be told apart
-  bool unchanged;         // this value, or the nearest one above it that has an old value
+  // The stored value. It is null if there is none, or inside a list whose items have no keys to
+  // match them by.
+  const doc::Value* old;
+  // True if the update keeps this value, or the nearest enclosing value that has a stored
+  // counterpart.
+  bool unchanged;
 };
 
-// What tells an item from the others of a set or a map list.
+// Returns what identifies a list item: its key fields in a list of type map, and otherwise the
+// whole item.
 Node Identity(const Node& item, const Schema& list) {
   if (list.list_type != ListType::kMap) return item;
   doc::MapBuilder keys;
@@ -37,10 +42,12 @@ Node Identity(const Node& item, const Schema& list) {
   return item.With(keys.Build(item.context().arena));
 }
 
-// Schema errors name a map's entry as `.key`, all other errors as `[key]`.
+// How error paths show an entry of a map. The API server writes `.key` in errors from OpenAPI
+// keywords, and `[key]` in all other errors.
 enum class Keys : std::uint8_t { kDotted, kBracketed };
 
-// Calls `visit` from the top down; it returns whether to go deeper.
+// Calls `visit` for a value and then for its descendants. If `visit` returns false, the children of
+// that value are skipped.
 void Walk(const Position& at, Keys keys, absl::FunctionRef<bool(const Position&)> visit) {
   if (at.schema.origin != schema::Origin::kCustom || !visit(at)) return;
   const auto descend = [&](const Node& child, const Schema& schema, const doc::Value* old) {
@@ -89,7 +96,8 @@ bool DistinctItems(const Position& at) {
   return true;
 }
 
-// The server decodes the metadata of any object as ObjectMeta.
+// Checks the field types in `metadata`, because the API server decodes the metadata of every object
+// as ObjectMeta.
 void MetadataTypes(const Node& object, const Schema& schema) {
   const Schema* type = schema.Child("metadata");
   const Node metadata = object["metadata"];
@@ -140,7 +148,8 @@ void ScaleReplicas(const Node& object, std::string_view path) {
     replicas.Invalid(Cat("should be less than or equal to ", INT32_MAX));
 }
 
-// Rules rely on types, required fields and size limits.
+// Returns true if this error prevents the CEL rules from running. They rely on correct types,
+// required fields and size limits.
 bool BlocksRules(const FieldError& error) {
   using enum Reason;
   return error.reason == kTypeInvalid || error.reason == kRequired ||
@@ -172,7 +181,7 @@ void ValidateCustom(const Node& object, const schema::Kind& kind) {
   ScaleReplicas(object, kind.replicas_path);
   Walk(root, Keys::kBracketed, EmbeddedResource);
 
-  // One duplicate anywhere in the stored object turns this check off.
+  // Duplicate list items are reported only if the stored object has no duplicates anywhere.
   Context stored(context.old, {}, context.arena);
   Walk({Node(stored), root.schema, nullptr, false}, Keys::kBracketed, DistinctItems);
   if (stored.errors.empty()) Walk(root, Keys::kBracketed, DistinctItems);
@@ -192,7 +201,8 @@ void ValidateDefault(const Node& value, const Schema& schema) {
   const Position fresh{value, schema, nullptr, false};
   Walk(fresh, Keys::kBracketed, EmbeddedResource);
   if (errors.empty()) Walk(fresh, Keys::kDotted, SchemaKeywords);
-  // The default must pass both as a value that an update keeps and as a new one.
+  // The CEL rules run twice, because the default must be valid both in an update that keeps it and
+  // as a new value.
   if (errors.empty()) RunRules({value, schema, &value.value(), false});
   if (errors.empty()) RunRules(fresh);
 }

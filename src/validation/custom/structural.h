@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_VALIDATION_CUSTOM_STRUCTURAL_H_
 #define PORTCULLIS_VALIDATION_CUSTOM_STRUCTURAL_H_
 
-// Validation of a custom resource against the structural schema of its CRD. On UPDATE, values that
-// did not change are ratcheted: they may stay invalid.
+// Validates a custom resource against the structural schema of its CRD. On UPDATE, values that did
+// not change are ratcheted: they may stay invalid.
 
 #include "schema/schema.h"
 #include "validation/node.h"
@@ -11,7 +11,8 @@ namespace portcullis::validation {
 
 void ValidateCustom(const Node& object, const schema::Kind& kind);
 
-// The default of one field, which is the root of its own Context.
+// Validates the default of one field against that field's schema. `value` must be the root of its
+// own Context.
 void ValidateDefault(const Node& value, const schema::Schema& schema);
 
 }  // namespace portcullis::validation
