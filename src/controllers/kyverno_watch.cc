@@ -16,13 +16,15 @@ std::vector<std::string_view> KyvernoLeasesFor(const Selection& enabled) {
 }
 
 std::int64_t SecondsHeld(const doc::Value& lease) {
-  constexpr std::int64_t kClockSkew = 120;
+  constexpr std::int64_t kClockSkewSeconds = 120;
   const doc::Value* spec = doc::Member(lease, "spec");
   if (spec == nullptr) return 0;
   const doc::Value* given = doc::Member(*spec, "leaseDurationSeconds");
-  const std::int64_t seconds = given != nullptr && given->is_int() ? given->as_int() : kClockSkew;
+  const std::int64_t seconds =
+      given != nullptr && given->is_int() ? given->as_int() : kClockSkewSeconds;
   const auto renewed = go::ParseRfc3339(spec->StringAt("renewTime"), {});
-  return renewed && renewed->seconds + seconds + kClockSkew > std::time(nullptr) ? seconds : 0;
+  return renewed && renewed->seconds + seconds + kClockSkewSeconds > std::time(nullptr) ? seconds
+                                                                                        : 0;
 }
 
 KyvernoWatch::KyvernoWatch(kube::ApiClient& client, telemetry::Log& log,

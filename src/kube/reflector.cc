@@ -15,12 +15,12 @@ namespace {
 
 constexpr std::uint64_t kWatchSeconds = 480;     // plus jitter
 constexpr std::uint64_t kHeartbeatSeconds = 24;  // plus jitter
-constexpr std::uint64_t kBookmarksMissedAfter = 150'000;
-constexpr std::uint64_t kDeadAfter = 40'000;
-constexpr std::uint64_t kStableWatch = 5'000;  // a watch this long resets the backoff
+constexpr std::uint64_t kBookmarkTimeoutMilliseconds = 150'000;
+constexpr std::uint64_t kSilenceTimeoutMilliseconds = 40'000;
+constexpr std::uint64_t kStableWatchMilliseconds = 5'000;  // a watch this long resets the backoff
 // Restoring etcd and starting an API server on it takes at least this many milliseconds, so a
 // shorter gap cannot hide a restore.
-constexpr std::uint64_t kRestart = 5'000;
+constexpr std::uint64_t kShortestRestoreMilliseconds = 5'000;
 constexpr int kGone = 410;
 
 // Converts the Status object of a watch's ERROR event into a failed response.
@@ -145,7 +145,7 @@ void Reflector::List(const std::string& page) {
   if (!page.empty()) target += "&continue=" + go::QueryEscape(page);
   call_ = client_.Send({.target = target,
                         .accept = target_.metadata_only ? kMetadataListOnly : "application/json",
-                        .silence = kDeadAfter,
+                        .silence = kSilenceTimeoutMilliseconds,
                         .new_connection = std::exchange(new_connection_, false),
                         .page_bytes = page_size_.MaxBytes(limit)},
                        std::bind_front(&Reflector::OnPage, this, page, limit));
@@ -186,14 +186,14 @@ void Reflector::Watch() {
       Query() + "watch=1&allowWatchBookmarks=true&resourceVersion=" + go::QueryEscape(version_) +
       "&timeoutSeconds=" + std::to_string(seconds);
   has_bookmarks_ = false;
-  silence_.Start(kDeadAfter);  // until the response begins
+  silence_.Start(kSilenceTimeoutMilliseconds);  // until the response begins
   scanned_ = 0;
   is_answered_ = false;
   watch_began_ = uv_now(client_.loop());
   watch_ends_ = watch_began_ + seconds * 1000;
   call_ = client_.Stream({.target = target,
                           .accept = target_.metadata_only ? kMetadataOnly : "application/json",
-                          .silence = seconds * 1000 + kDeadAfter,
+                          .silence = seconds * 1000 + kSilenceTimeoutMilliseconds,
                           .new_connection = std::exchange(new_connection_, false),
                           .is_bulk = target_.is_bulk},
                          {[this](net::HttpResponse& response) { OnEvents(response); },
@@ -206,9 +206,10 @@ void Reflector::OnEvents(net::HttpResponse& response) {
   if (response.status != 200) return;
   // If the response began late, list again. A proxy may have held the request until a new API
   // server had started, possibly on a restored etcd.
-  if (!std::exchange(is_answered_, true) && uv_now(client_.loop()) - watch_began_ > kRestart)
+  if (!std::exchange(is_answered_, true) &&
+      uv_now(client_.loop()) - watch_began_ > kShortestRestoreMilliseconds)
     return Retry({0, {}, {}});
-  if (uv_now(client_.loop()) - watch_began_ >= kStableWatch) failures_ = 0;
+  if (uv_now(client_.loop()) - watch_began_ >= kStableWatchMilliseconds) failures_ = 0;
   bool changed = SetProblem({}, 0);
   silence_.Stop();
   const std::string_view body = response.body;
@@ -233,9 +234,9 @@ void Reflector::OnEvents(net::HttpResponse& response) {
     changed = Apply(*object, type == "DELETED") || changed;
   }
   if (client_.watches().heartbeat == this) {
-    silence_.Start(kDeadAfter);
+    silence_.Start(kSilenceTimeoutMilliseconds);
   } else if (has_bookmarks_) {
-    silence_.Start(kBookmarksMissedAfter);
+    silence_.Start(kBookmarkTimeoutMilliseconds);
   }
   response.body.erase(0, at);
   if (response.body.empty()) base::ShrinkToFit(response.body);
@@ -263,8 +264,9 @@ void Reflector::HandOverHeartbeat() {
 void Reflector::OnWatchEnd(const net::HttpResponse& response) {
   if (response.status == 200) {
     const std::uint64_t now = uv_now(client_.loop());
-    if (now - watch_began_ >= kStableWatch) failures_ = 0;
-    const bool is_on_time = now + kRestart >= watch_ends_ && now <= watch_ends_ + kRestart;
+    if (now - watch_began_ >= kStableWatchMilliseconds) failures_ = 0;
+    const bool is_on_time = now + kShortestRestoreMilliseconds >= watch_ends_ &&
+                            now <= watch_ends_ + kShortestRestoreMilliseconds;
     if (is_on_time && response.error.empty()) return Next();
     return Retry({0, response.error, {}});
   }

@@ -64,7 +64,8 @@ void WatchLimit::MakeDue(Member& member) {
 }
 
 std::uint64_t WatchLimit::Spacing() const {
-  return std::max<std::uint64_t>(kPollSpacing, period_ / std::max<std::size_t>(waiting_.size(), 1));
+  return std::max<std::uint64_t>(kPollSpacingMilliseconds,
+                                 period_ / std::max<std::size_t>(waiting_.size(), 1));
 }
 
 void WatchLimit::Tick() {

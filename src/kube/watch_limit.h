@@ -44,11 +44,12 @@ class WatchLimit {
 
   static constexpr std::size_t kListsAtOnce = 32;
   static constexpr std::size_t kListsOfGroup = 4;
-  static constexpr std::uint64_t kPollSpacing = 50;  // the minimum milliseconds between two polls
+  static constexpr std::uint64_t kPollSpacingMilliseconds =
+      50;  // the minimum milliseconds between two polls
 
   // `watches` is the maximum number of watches, and is capped at a quarter of the limit of open
-  // files. Each polled member lists once every `period` milliseconds, or as often as kPollSpacing
-  // allows. The limit must outlive its members.
+  // files. Each polled member lists once every `period` milliseconds, or as often as
+  // kPollSpacingMilliseconds allows. The limit must outlive its members.
   WatchLimit(uv_loop_t* loop, std::size_t watches, std::uint64_t period);
 
   std::size_t watches() const { return watches_; }

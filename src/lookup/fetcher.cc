@@ -18,11 +18,11 @@ constexpr int kTooManyRequests = 429;
 constexpr int kGatewayTimeout = 504;
 // The first attempt of a GET gives up after this many milliseconds of silence, because a pooled
 // connection may be dead.
-constexpr std::uint64_t kFirstAttempt = 1'500;
+constexpr std::uint64_t kFirstAttemptMilliseconds = 1'500;
 // The last attempt's timeout is this many milliseconds past the fetch's deadline, so that the
 // deadline ends the attempt first.
-constexpr std::uint64_t kAfterDeadline = 1'000;
-constexpr std::uint64_t kMemoryPoll = 25;
+constexpr std::uint64_t kAfterDeadlineMilliseconds = 1'000;
+constexpr std::uint64_t kMemoryPollMilliseconds = 25;
 
 std::uint64_t MillisecondsLeft(const Fetch& fetch) {
   const auto left = std::chrono::ceil<std::chrono::milliseconds>(fetch.deadline -
@@ -258,7 +258,7 @@ void Fetcher::Send(Call& call) {
   // each other out again.
   if (call.needed != 0 &&
       (call.budget.available() < RoomFor(call.needed, call.budget) || IsReceivingMuch(call.budget)))
-    return call.retry.Start(kMemoryPoll);
+    return call.retry.Start(kMemoryPollMilliseconds);
   const Fetch& fetch = call.fetch();
   ++call.attempts;
   const bool has_failed = call.failures != 0;
@@ -266,7 +266,7 @@ void Fetcher::Send(Call& call) {
   // A list gets longer for its first attempt. A large list is slow to begin, and asking again would
   // only add to the API server's load.
   const std::uint64_t first_attempt =
-      std::max(kFirstAttempt, call.is_list ? MillisecondsLeft(fetch) / 2 : 0);
+      std::max(kFirstAttemptMilliseconds, call.is_list ? MillisecondsLeft(fetch) / 2 : 0);
   call.received = std::make_shared<ParsedList>(call.budget);
   if (call.is_list) call.reader.emplace(*call.received);
   const auto on_data = [this, &call](net::HttpResponse& response) {
@@ -277,7 +277,8 @@ void Fetcher::Send(Call& call) {
       {.target = fetch.target,
        .method = is_get ? "GET" : "POST",
        .body = fetch.body,
-       .silence = is_get && !has_failed ? first_attempt : MillisecondsLeft(fetch) + kAfterDeadline,
+       .silence = is_get && !has_failed ? first_attempt
+                                        : MillisecondsLeft(fetch) + kAfterDeadlineMilliseconds,
        .new_connection = has_failed},
       {on_data, [this, &call](net::HttpResponse& response) { OnResponse(call, response); }});
 }
@@ -298,7 +299,7 @@ void Fetcher::WaitForMemory(Call& call, std::size_t bytes) {
     return;
   }
   call.needed = std::max(call.needed, bytes);
-  call.retry.Start(kMemoryPoll);
+  call.retry.Start(kMemoryPollMilliseconds);
 }
 
 void Fetcher::OnResponse(Call& call, net::HttpResponse& response) {

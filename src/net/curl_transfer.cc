@@ -107,10 +107,10 @@ void UseAddresses(const Peer& peer, const Addresses& addresses, std::chrono::mil
                   HttpRequest& request) {
   request.resolve = peer.host + ":" + peer.port + ":" + AddressList(addresses);
   // libcurl races the two address families. Within one, each address gets half of the time left.
-  constexpr std::int64_t kLongest = 10'000;
+  constexpr std::int64_t kLongestConnectMilliseconds = 10'000;
   if (addresses.size() > 1) {
-    request.connect_timeout =
-        static_cast<std::uint64_t>(std::clamp<std::int64_t>(time.count(), 1, kLongest));
+    request.connect_timeout = static_cast<std::uint64_t>(
+        std::clamp<std::int64_t>(time.count(), 1, kLongestConnectMilliseconds));
   }
 }
 
@@ -213,14 +213,15 @@ void CurlTransfer::Configure() {
 }
 
 HttpResponse& CurlTransfer::Response() {
-  constexpr curl_off_t kLongestWait = 300;  // seconds
+  constexpr curl_off_t kLongestRetryAfterSeconds = 300;
   long status = 0;
   curl_off_t seconds = 0;
   curl_easy_getinfo(easy_, CURLINFO_RESPONSE_CODE, &status);
   curl_easy_getinfo(easy_, CURLINFO_RETRY_AFTER, &seconds);
   response_.status = static_cast<int>(status);
   response_.retry_after =
-      static_cast<std::uint64_t>(std::clamp<curl_off_t>(seconds, 0, kLongestWait)) * 1000;
+      static_cast<std::uint64_t>(std::clamp<curl_off_t>(seconds, 0, kLongestRetryAfterSeconds)) *
+      1000;
   return response_;
 }
 

@@ -10,7 +10,7 @@
 namespace portcullis::net {
 namespace {
 
-constexpr std::uint64_t kConnectPoll = 10;
+constexpr std::uint64_t kConnectPollMilliseconds = 10;
 
 // When an address has failed, libcurl 7.88 sets no timer to try the next one. Only this deprecated
 // function advances a transfer that waits for neither a timer nor a socket.
@@ -134,7 +134,7 @@ void HttpClient::Connect(Transfer& transfer) {
     const auto found = names_->Find(peer.host, /*lane=*/{}, /*patience=*/{});
     if (!found) {
       transfer.dns_error = DnsOf(peer.host) + " did not respond in time";
-      return dns_timer_.StartWithin(kConnectPoll);
+      return dns_timer_.StartWithin(kConnectPollMilliseconds);
     }
     if (!found->ok()) {
       transfer.dns_error = found->error().message;
@@ -142,7 +142,7 @@ void HttpClient::Connect(Transfer& transfer) {
     }
     UseAddresses(peer, **found, std::chrono::milliseconds(request.idle_timeout), request);
     transfer.has_several_addresses = (*found)->size() > 1;
-    if (transfer.has_several_addresses) dns_timer_.StartWithin(kConnectPoll);
+    if (transfer.has_several_addresses) dns_timer_.StartWithin(kConnectPollMilliseconds);
   }
   transfer.curl.emplace(request.is_bulk ? bulk_ : multi_, transfer.easy.get(), request,
                         [&transfer] { transfer.OnProgress(); });
@@ -157,7 +157,7 @@ void HttpClient::ConnectResolved() {
   }
   const auto is_trying = [](const auto& item) { return item.second->IsTryingAddresses(); };
   if (std::ranges::none_of(transfers_, is_trying)) return;
-  dns_timer_.StartWithin(kConnectPoll);
+  dns_timer_.StartWithin(kConnectPollMilliseconds);
   AdvanceAll(multi_);
   Drive(CURL_SOCKET_TIMEOUT, 0);
 }
@@ -199,8 +199,8 @@ void HttpClient::Drive(int socket, int events) {
 }
 
 void HttpClient::DriveBulk() {
-  constexpr std::uint64_t kBusyPeriod = 20;
-  constexpr std::uint64_t kQuietPeriod = 250;
+  constexpr std::uint64_t kBusyPeriodMilliseconds = 20;
+  constexpr std::uint64_t kQuietPeriodMilliseconds = 250;
   int running = 0;
   curl_multi_perform(bulk_, &running);
   const auto is_busy = [this](const auto& item) {
@@ -210,7 +210,8 @@ void HttpClient::DriveBulk() {
             transfer.curl->Response().status == 0);
   };
   if (running != 0)
-    bulk_timer_.Start(std::ranges::any_of(transfers_, is_busy) ? kBusyPeriod : kQuietPeriod);
+    bulk_timer_.Start(std::ranges::any_of(transfers_, is_busy) ? kBusyPeriodMilliseconds
+                                                               : kQuietPeriodMilliseconds);
   Deliver(bulk_);
 }
 

@@ -63,7 +63,7 @@ void Discovery::Hurry() {
 }
 
 void Discovery::Send() {
-  constexpr std::uint64_t kPeriod = 30'000;
+  constexpr std::uint64_t kPeriodMilliseconds = 30'000;
   const auto on_answer = [this, epoch = wanted_epoch_](const kube::ApiAnswer& answer) {
     if (!answer.ok() || answer.object.StringAt("kind") != "APIGroupDiscoveryList") {
       complaints_.Tell("discovery",
@@ -78,7 +78,7 @@ void Discovery::Send() {
     for (const lookup::ClusterResource& resource : WantedResources(discovery, native_))
       resources_[QualifiedName(resource)] = resource;
     served_ = ServedKindsOf(discovery, served_);
-    timer_.Start(epoch_ == wanted_epoch_ ? net::Jitter(kPeriod) : 0);
+    timer_.Start(epoch_ == wanted_epoch_ ? net::Jitter(kPeriodMilliseconds) : 0);
     found_();
   };
   call_ = client_.Send({.target = "/apis",

@@ -14,11 +14,11 @@ namespace portcullis::server {
 namespace {
 
 // Returns the `refreshInterval` of an `apiCall` in milliseconds, and at least one second.
-std::uint64_t RefreshInterval(const doc::Value& call) {
-  constexpr std::int64_t kShortest = 1'000;
+std::uint64_t RefreshIntervalMilliseconds(const doc::Value& call) {
+  constexpr std::int64_t kShortestMilliseconds = 1'000;
   std::int64_t nanoseconds = 0;
   go::ParseGoDuration(call.StringAt("refreshInterval", "10m"), nanoseconds);
-  return static_cast<std::uint64_t>(std::max(nanoseconds / 1'000'000, kShortest));
+  return static_cast<std::uint64_t>(std::max(nanoseconds / 1'000'000, kShortestMilliseconds));
 }
 
 }  // namespace
@@ -47,13 +47,13 @@ void EntryPoller::OnLoaded() {
 
 void EntryPoller::Step(const std::string& call) {
   constexpr std::chrono::seconds kTimeout(30);
-  constexpr std::uint64_t kCheckEvery = 25;
+  constexpr std::uint64_t kCheckEveryMilliseconds = 25;
   Poll& poll = polls_.at(call);
   if (poll.memo == nullptr) {
     poll.memo = std::make_unique<lookup::Memo>();
     poll.deadline = std::chrono::steady_clock::now() + kTimeout;
   }
-  poll.timer->Start(kCheckEvery);
+  poll.timer->Start(kCheckEveryMilliseconds);
   if (!poll.memo->is_complete()) return;
 
   const std::shared_ptr<const Generation> generation = state_.publisher.current();
@@ -80,12 +80,13 @@ void EntryPoller::Finish(const std::string& call, const doc::Value& settings,
   auto entry = std::make_shared<lookup::PolledEntry>();
   if (answer.found()) {
     poll.failures = 0;
-    poll.timer->Start(RefreshInterval(settings));
+    poll.timer->Start(RefreshIntervalMilliseconds(settings));
     entry->answer =
         provider::Lookup::Found(lookup::SharingCopier(entry->memory).Copy(answer.object));
     for (const std::string& name : poll.names) refreshed_(name);
   } else {
-    poll.timer->Start(std::min(net::Backoff(poll.failures++), RefreshInterval(settings)));
+    poll.timer->Start(
+        std::min(net::Backoff(poll.failures++), RefreshIntervalMilliseconds(settings)));
     const doc::Value* given = doc::Member(settings, "retryLimit");
     const std::int64_t limit =
         given != nullptr && given->is_int() ? std::max<std::int64_t>(given->as_int(), 1) : 3;

@@ -166,10 +166,11 @@ void PublishedSchemas::OnIndex(const kube::ApiAnswer& answer) {
 // Reads the next changed document. Documents are read one at a time, because each can take
 // megabytes.
 void PublishedSchemas::ReadNext() {
-  constexpr std::uint64_t kPeriod = 30'000;
+  constexpr std::uint64_t kPeriodMilliseconds = 30'000;
   if (unread_.empty()) {
     if (!has_failed_) failed_rounds_ = 0;
-    next_round_.Start(has_failed_ ? net::Backoff(failed_rounds_++) : net::Jitter(kPeriod));
+    next_round_.Start(has_failed_ ? net::Backoff(failed_rounds_++)
+                                  : net::Jitter(kPeriodMilliseconds));
     return StopWaiting();
   }
   const Listed next = std::move(unread_.front());

@@ -19,10 +19,10 @@ using doc::Value;
 
 // The time to wait, in milliseconds, until all API servers have loaded a change. They recompile
 // their native policies once a second, and do not report when they have.
-constexpr std::uint64_t kHandOver = 3'000;
+constexpr std::uint64_t kHandOverMilliseconds = 3'000;
 // A rejected write is retried after this many milliseconds, because no watch event reports a change
 // to RBAC or to another owner's object.
-constexpr std::uint64_t kRetryRefused = 30'000;
+constexpr std::uint64_t kRetryRefusedMilliseconds = 30'000;
 
 std::vector<std::string> WithoutWebhooks(const std::vector<std::string>& configurations,
                                          const std::set<std::string_view>& revisions) {
@@ -109,7 +109,8 @@ void NativeController::OnRegistered(const LoadedState& registered) {
       source.in_webhook_since.reset();
     } else if (!source.in_webhook_since) {
       source.in_webhook_since = Now();
-      if (Find(source, 0) != nullptr || Find(source, 1) != nullptr) queue_.Hurry(path, kHandOver);
+      if (Find(source, 0) != nullptr || Find(source, 1) != nullptr)
+        queue_.Hurry(path, kHandOverMilliseconds);
     }
   }
 }
@@ -137,7 +138,7 @@ bool NativeController::IsEnforced(const Source& source) {
   for (const std::size_t part : {0U, 1U}) {
     const Stored* found = Find(source, part);
     if (found == nullptr || found->stored.essence != source.essences[part]) return false;
-    if (const std::uint64_t due = found->stored.since + kHandOver; Now() < due) {
+    if (const std::uint64_t due = found->stored.since + kHandOverMilliseconds; Now() < due) {
       refresh_.StartWithin(due - Now());
       return false;
     }
@@ -148,7 +149,8 @@ bool NativeController::IsEnforced(const Source& source) {
 // Returns true once the controller may publish its state. If native objects already exist, it waits
 // until they count as enforced, so that a restart does not briefly register their webhooks again.
 bool NativeController::HasStarted() {
-  if (!start_ && objects_.is_decided()) start_ = Now() + (objects_.empty() ? 0 : kHandOver);
+  if (!start_ && objects_.is_decided())
+    start_ = Now() + (objects_.empty() ? 0 : kHandOverMilliseconds);
   if (start_ && Now() < *start_) refresh_.StartWithin(*start_ - Now());
   return start_ && Now() >= *start_;
 }
@@ -230,7 +232,7 @@ void NativeController::OnWritten(const std::string& path, std::size_t part,
     if (NativeEssence(answer.object) != source.essences[part])
       source.refusal = "the API server stored " + source.names[part] + " with different content";
     done({});
-    return queue_.Add(path, kRetryRefused);
+    return queue_.Add(path, kRetryRefusedMilliseconds);
   }
   const bool is_taken =
       answer.object.StringAt("reason") == "AlreadyExists" && Find(source, part) == nullptr;
@@ -243,7 +245,7 @@ void NativeController::OnWritten(const std::string& path, std::size_t part,
   }
   if (Find(source, part) == nullptr && Find(source, 1) == nullptr) {
     done({});
-    return queue_.Add(path, kRetryRefused);
+    return queue_.Add(path, kRetryRefusedMilliseconds);
   }
   // Native objects from an earlier version of the Kyverno policy must not stay enforced, so they
   // are deleted.
@@ -256,7 +258,7 @@ void NativeController::Remove(const Source& source, std::size_t first_part,
   const Stored* found = Find(source, part);
   if (found == nullptr) return done({});
   if (!source.in_webhook_since || !manager_.may_write()) return done({.retry = true});
-  if (const std::uint64_t due = *source.in_webhook_since + kHandOver; Now() < due)
+  if (const std::uint64_t due = *source.in_webhook_since + kHandOverMilliseconds; Now() < due)
     return done({true, due - Now()});
   manager_.client().Send(
       {.target = objects_.Of(source.mutating, part)->target().path + "/" +

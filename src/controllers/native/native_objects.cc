@@ -84,9 +84,9 @@ void NativeObjects::Discover() {
   client_.Send({.target = "/apis", .accept = kube::kDiscoveryForm},
                [this](const kube::ApiAnswer& answer) {
                  // The served API versions change only when the cluster is upgraded.
-                 constexpr std::uint64_t kPeriod = 300'000;
-                 constexpr std::uint64_t kAfterFailure = 5'000;
-                 timer_.Start(net::Jitter(answer.ok() ? kPeriod : kAfterFailure));
+                 constexpr std::uint64_t kPeriodMilliseconds = 300'000;
+                 constexpr std::uint64_t kRetryMilliseconds = 5'000;
+                 timer_.Start(net::Jitter(answer.ok() ? kPeriodMilliseconds : kRetryMilliseconds));
                  complaints_.Tell("discovery", answer.problem);
                  Watch(kube::ApiDiscovery(answer.object));
                  has_asked_ = true;

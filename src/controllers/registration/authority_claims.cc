@@ -21,11 +21,11 @@ std::string AuthorityClaims::Update(std::string_view annotation,
                                     std::span<const std::string> needed, std::int64_t now) {
   // Claims that end later than this are ignored, because they would keep an authority that no
   // replica needs. The limit is larger than any likely clock skew.
-  constexpr std::int64_t kLongest = 6 * kLife;
+  constexpr std::int64_t kLongestClaimSeconds = 6 * kLife;
   base::Arena arena;
   if (const auto found = json::Parse(annotation, arena); found.ok() && found->is_map()) {
     for (const auto& [authority, until] : found->as_map()) {
-      if (!until.is_int() || until.as_int() > now + kLongest) continue;
+      if (!until.is_int() || until.as_int() > now + kLongestClaimSeconds) continue;
       Claim& claim = ClaimOf(authority.as_string());
       claim.until = std::max(claim.until, until.as_int());
     }

@@ -9,10 +9,10 @@ namespace portcullis::controllers {
 namespace {
 
 // API servers see a changed CA bundle at most this many milliseconds later than this replica does.
-constexpr std::uint64_t kBundleSpreads = 1'000;
+constexpr std::uint64_t kBundlePropagationMilliseconds = 1'000;
 // A replica waits at most this many milliseconds for its authority to be registered. A leader of an
 // older release never registers it, and must not block the rollout forever.
-constexpr std::uint64_t kLongestWaitForTrust = 30'000;
+constexpr std::uint64_t kLongestWaitForTrustMilliseconds = 30'000;
 
 // Returns a minimal subset of `authorities` that vouches for `identity`, because the Lease has no
 // room for a large bundle.
@@ -68,9 +68,9 @@ void CertificateGate::Update(const std::string& authorities, std::set<std::strin
   const Known& current = Examine(shown, authorities, now);
   const Known& newest = offered == nullptr ? current : Examine(offered, authorities, now);
   authorities_ = authorities;
-  const bool has_spread = !changed_at_ || now - *changed_at_ >= kBundleSpreads;
+  const bool has_spread = !changed_at_ || now - *changed_at_ >= kBundlePropagationMilliseconds;
   const bool is_trusted = newest.refusal == "" && has_spread;
-  const bool is_overdue = now - newest.first_seen >= kLongestWaitForTrust;
+  const bool is_overdue = now - newest.first_seen >= kLongestWaitForTrustMilliseconds;
   const bool is_old_useless = current.refusal != "" || shown->expires() <= std::time(nullptr);
   if (offered != nullptr && (is_trusted || is_old_useless)) identity_.Set(offered);
   is_open_ = is_trusted || (is_overdue && !newest.authority.empty()) ||

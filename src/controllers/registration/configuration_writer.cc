@@ -15,14 +15,14 @@ using doc::Value;
 using Deed = WebhookChange::Deed;
 
 // The pause after a failed write starts at this many milliseconds, and doubles up to three times.
-constexpr std::uint64_t kFirstRetry = 1'500;
+constexpr std::uint64_t kFirstRetryMilliseconds = 1'500;
 constexpr unsigned kMostDoublings = 3;
 // Refused parts are retried after this many milliseconds, because no event reports that a
 // platform's rules have changed. A search delays new policies, so each omitted part lengthens the
 // interval.
-constexpr std::uint64_t kSearchAgainAfter = 30'000;
-constexpr std::uint64_t kSearchAgainPerPart = 1'000;
-constexpr std::uint64_t kRewriteAfter = 600'000;
+constexpr std::uint64_t kSearchAgainAfterMilliseconds = 30'000;
+constexpr std::uint64_t kSearchAgainPerPartMilliseconds = 1'000;
+constexpr std::uint64_t kRewriteAfterMilliseconds = 600'000;
 
 // Returns true if the API server has rejected the content of the write. With status 401 or 404, it
 // has not looked at the content.
@@ -245,16 +245,16 @@ void ConfigurationWriter::OnWritten(const WebhookChange& change, const kube::Api
 }
 
 void ConfigurationWriter::Delay(std::uint64_t retry_after) {
-  new_wish_at_ = Now() + std::max(kFirstRetry, retry_after);
-  try_again_at_ =
-      std::max(new_wish_at_, Now() + (kFirstRetry << std::min(failures_++, kMostDoublings)));
+  new_wish_at_ = Now() + std::max(kFirstRetryMilliseconds, retry_after);
+  try_again_at_ = std::max(
+      new_wish_at_, Now() + (kFirstRetryMilliseconds << std::min(failures_++, kMostDoublings)));
 }
 
 // ---- edits --------------------------------------------------------------------------------------
 
 void ConfigurationWriter::JudgeEdits(const std::string& sent, const Value& stored) {
   edited_form_ = ManagedFields(json::ToString(stored), to_write_);
-  rewrite_at_ = Now() + kRewriteAfter;
+  rewrite_at_ = Now() + kRewriteAfterMilliseconds;
   const PartialPlanner& planner = *wanted_.state()->planner;
   base::Arena arena;
   std::map<std::string, Weakened> weakened;
@@ -303,7 +303,7 @@ void ConfigurationWriter::OnDryRun(const kube::ApiAnswer& answer) {
   // An error, or a conflict with a change to the stored configuration, does not show which parts
   // are refused, so the search is abandoned.
   search_.reset();
-  search_again_at_ = Now() + kSearchAgainAfter;
+  search_again_at_ = Now() + kSearchAgainAfterMilliseconds;
   watch_.Refresh();
   if (follows_refusal_) Delay(answer.retry_after);
   context_.manager.election().Hurry();
@@ -325,7 +325,8 @@ void ConfigurationWriter::EndSearch() {
   }
   // If the known omissions no longer help, the next search starts without them.
   SetOmissions(std::move(found).value_or(Omissions()));
-  search_again_at_ = Now() + kSearchAgainAfter + kSearchAgainPerPart * omissions_.size();
+  search_again_at_ =
+      Now() + kSearchAgainAfterMilliseconds + kSearchAgainPerPartMilliseconds * omissions_.size();
   context_.manager.election().Hurry();
 }
 

@@ -14,7 +14,7 @@ constexpr std::string_view kOwnerKinds[] = {"ClusterRole", "ClusterRoleBinding"}
 constexpr std::string_view kOwnerResources[] = {"clusterroles", "clusterrolebindings"};
 // If a replica still runs this many milliseconds after both owners were deleted, it is not being
 // uninstalled.
-constexpr std::uint64_t kRemovalTakes = 60'000;
+constexpr std::uint64_t kLongestUninstallMilliseconds = 60'000;
 
 std::string UidUnlessDeleting(const doc::Value& object, const std::string* /*previous*/) {
   return std::string(kube::MetadataField(object, "deletionTimestamp").empty()
@@ -66,7 +66,7 @@ OwnerReferences WebhookOwners::References() const {
 }
 
 bool WebhookOwners::AreBeingRemoved() const {
-  return gone_since_ && uv_now(client_.loop()) - *gone_since_ < kRemovalTakes;
+  return gone_since_ && uv_now(client_.loop()) - *gone_since_ < kLongestUninstallMilliseconds;
 }
 
 }  // namespace portcullis::controllers

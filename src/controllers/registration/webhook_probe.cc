@@ -11,11 +11,11 @@ namespace {
 // The pause between probes, in milliseconds. A probe starts only with a round of the election, and
 // rounds are two seconds apart, so there is a probe every ten seconds. Including its timeout, a
 // failure is reported after at most 25 seconds.
-constexpr std::uint64_t kProbePause = 9'000;
-constexpr std::uint64_t kProbeRetryPause = 500;
+constexpr std::uint64_t kProbePauseMilliseconds = 9'000;
+constexpr std::uint64_t kProbeRetryPauseMilliseconds = 500;
 // Probes must fail for this many milliseconds before that is reported, because a new replica takes
 // some seconds to become an endpoint of the Service.
-constexpr std::uint64_t kProbePatience = 9'000;
+constexpr std::uint64_t kProbeGracePeriodMilliseconds = 9'000;
 
 }  // namespace
 
@@ -62,7 +62,7 @@ void WebhookProbe::OnBeat() {
 
 void WebhookProbe::OnAnswer(const kube::ApiAnswer& answer) {
   call_ = 0;
-  next_at_ = Now() + std::max(kProbePause, answer.retry_after);
+  next_at_ = Now() + std::max(kProbePauseMilliseconds, answer.retry_after);
   if (webhooks::IsProbeAnswer(answer.problem, options_.name)) {
     has_logged_error_ = false;
     return SetVerdict(Verdict::kCalled);
@@ -82,8 +82,8 @@ void WebhookProbe::OnAnswer(const kube::ApiAnswer& answer) {
   if (options_.is_weakened()) return SetVerdict(Verdict::kUnknown);
   if (verdict_ == Verdict::kNotCalled) return;
   if (!unanswered_since_) unanswered_since_ = Now();
-  next_at_ = Now() + kProbeRetryPause;
-  if (Now() - *unanswered_since_ >= kProbePatience) SetVerdict(Verdict::kNotCalled);
+  next_at_ = Now() + kProbeRetryPauseMilliseconds;
+  if (Now() - *unanswered_since_ >= kProbeGracePeriodMilliseconds) SetVerdict(Verdict::kNotCalled);
 }
 
 void WebhookProbe::SetVerdict(Verdict verdict) {

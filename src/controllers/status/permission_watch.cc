@@ -9,9 +9,9 @@ namespace {
 
 // The delays before permissions are checked again, in milliseconds. Polling is needed because no
 // watch reports that a RoleBinding has changed.
-constexpr std::uint64_t kRecheckAfterChange = 1000;
-constexpr std::uint64_t kRecheckIfUnmet = 30'000;
-constexpr std::uint64_t kRecheckIfMet = 300'000;
+constexpr std::uint64_t kRecheckAfterChangeMilliseconds = 1000;
+constexpr std::uint64_t kRecheckIfUnmetMilliseconds = 30'000;
+constexpr std::uint64_t kRecheckIfMetMilliseconds = 300'000;
 
 PermissionWatch::Decision DecisionOf(const kube::ApiAnswer& answer) {
   const doc::Value status = doc::MapAt(answer.object, "status");
@@ -62,14 +62,14 @@ void PermissionWatch::Send(const std::shared_ptr<Round>& round, const std::funct
 
 void PermissionWatch::RecheckLater(const std::string& path, bool has_everything) {
   dependents_.insert(path);
-  dependents_timer_.StartWithin(kRecheckIfMet);
+  dependents_timer_.StartWithin(kRecheckIfMetMilliseconds);
   if (has_everything) return;
   lacking_.insert(path);
-  lacking_timer_.StartWithin(kRecheckIfUnmet);
+  lacking_timer_.StartWithin(kRecheckIfUnmetMilliseconds);
 }
 
 void PermissionWatch::OnInstallationChanged() {
-  dependents_timer_.StartWithin(kRecheckAfterChange);
+  dependents_timer_.StartWithin(kRecheckAfterChangeMilliseconds);
 }
 
 void PermissionWatch::ForgetFailures() {

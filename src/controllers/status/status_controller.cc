@@ -23,11 +23,11 @@ using doc::Value;
 
 // The status waits this many milliseconds after the webhooks were written. API servers learn of a
 // webhook configuration through a watch, and do not report when they have.
-constexpr std::uint64_t kPropagation = 300;
+constexpr std::uint64_t kWebhookPropagationMilliseconds = 300;
 // After a 404, status writes are retried after this many milliseconds. A CRD can gain its status
 // subresource without any event for its policies.
-constexpr std::uint64_t kResync = 30'000;
-constexpr std::uint64_t kKyvernoLookUpPeriod = 2000;
+constexpr std::uint64_t kStatusResyncMilliseconds = 30'000;
+constexpr std::uint64_t kKyvernoLookUpPeriodMilliseconds = 2000;
 constexpr std::size_t kConcurrentWrites = 4;
 
 }  // namespace
@@ -57,7 +57,7 @@ void StatusController::OnRegistered(std::shared_ptr<const LoadedState> state) {
   registered_ = std::move(state);
   if (propagation_.is_running() || registered_ == enforced_) return;
   propagating_ = registered_;
-  propagation_.Start(kPropagation);
+  propagation_.Start(kWebhookPropagationMilliseconds);
 }
 
 void StatusController::OnPropagated() {
@@ -158,7 +158,7 @@ void StatusController::Reconcile(const std::string& path, const WorkQueue::Done&
 
 bool StatusController::OwnsStatus(const WorkQueue::Done& done, const std::function<void()>& again) {
   if (uv_now(manager_.client().loop()) < kyverno_known_until_) {
-    if (has_kyverno_) done({true, kKyvernoLookUpPeriod});
+    if (has_kyverno_) done({true, kKyvernoLookUpPeriodMilliseconds});
     return !has_kyverno_;
   }
   manager_.client().Send(KyvernoWebhooksRequest(), [this, again,
@@ -170,7 +170,7 @@ bool StatusController::OwnsStatus(const WorkQueue::Done& done, const std::functi
     if (answer.ok() && !has_kyverno_)
       log_.Write(telemetry::Level::kInfo, "Kyverno has webhooks, so policy status is left to it");
     has_kyverno_ = answer.ok();
-    kyverno_known_until_ = uv_now(manager_.client().loop()) + kKyvernoLookUpPeriod;
+    kyverno_known_until_ = uv_now(manager_.client().loop()) + kKyvernoLookUpPeriodMilliseconds;
     again();
   });
   return false;
@@ -236,7 +236,7 @@ void StatusController::OnWritten(const std::string& kind, const kube::ApiAnswer&
   if (answer.ok() || answer.is_conflict()) return done({});
   // The policy was deleted, or its CRD has no status subresource.
   if (answer.is_absent()) {
-    resync_.StartWithin(kResync);
+    resync_.StartWithin(kStatusResyncMilliseconds);
     return done({});
   }
   if (answer.is_refused() && warned_.insert(kind).second) {
@@ -246,8 +246,9 @@ void StatusController::OnWritten(const std::string& kind, const kube::ApiAnswer&
   }
   // A missing permission makes the write fail for every policy, so the retry delay grows with the
   // number of queued policies.
-  constexpr std::uint64_t kPausePerPolicy = 200;
-  done({true, std::max<std::uint64_t>(answer.retry_after, kPausePerPolicy * queue_.size())});
+  constexpr std::uint64_t kPausePerPolicyMilliseconds = 200;
+  done({true,
+        std::max<std::uint64_t>(answer.retry_after, kPausePerPolicyMilliseconds * queue_.size())});
 }
 
 }  // namespace portcullis::controllers
