@@ -196,8 +196,8 @@ MaybeLogin AmazonLogin(std::string_view host, Exchange& exchange) {
   }
   // An ECR token lasts 12 hours, but is renewed much sooner so that a changed identity takes
   // effect.
-  constexpr std::int64_t kLifetime = 900;
-  return exchange.LoginFor(login.substr(0, colon), login.substr(colon + 1), kLifetime);
+  constexpr std::int64_t kEcrLoginSeconds = 900;
+  return exchange.LoginFor(login.substr(0, colon), login.substr(colon + 1), kEcrLoginSeconds);
 }
 
 base::Result<KmsKey> AmazonKey(const signature::KmsAddress& address, Exchange& exchange) {

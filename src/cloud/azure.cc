@@ -83,7 +83,7 @@ MaybeLogin AzureLogin(std::string_view host, Exchange& exchange) {
   PC_ASSIGN(const doc::Value registry, exchange.Call("ACR", trade));
   PC_ASSIGN(std::string refresh, RequiredField(registry, "refresh_token"));
   return exchange.LoginFor("00000000-0000-0000-0000-000000000000", std::move(refresh),
-                           token.lifetime);
+                           token.lifetime_seconds);
 }
 
 base::Result<KmsKey> AzureKey(const signature::KmsAddress& address, Exchange& exchange) {

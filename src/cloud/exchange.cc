@@ -146,9 +146,9 @@ base::Result<doc::Value> Exchange::Call(const std::string& service,
 }
 
 std::optional<Login> Exchange::LoginFor(std::string username, std::string password,
-                                        std::int64_t lifetime) const {
+                                        std::int64_t lifetime_seconds) const {
   return Login{std::move(username), std::move(password),
-               now() + std::clamp<std::int64_t>(lifetime / 2, 0, 3600)};
+               now() + std::clamp<std::int64_t>(lifetime_seconds / 2, 0, 3600)};
 }
 
 }  // namespace portcullis::cloud

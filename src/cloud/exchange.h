@@ -36,7 +36,7 @@ std::string ErrorCodeOfBody(std::string_view body);
 
 struct AccessToken {
   std::string text;
-  std::int64_t lifetime = 0;  // seconds
+  std::int64_t lifetime_seconds = 0;
 
   // Reads the token from the response of an OAuth token endpoint.
   static base::Result<AccessToken> Read(const doc::Value& response);
@@ -63,9 +63,9 @@ class Exchange {
   // Returns the error code in the last response if its status was 400 or 403, and otherwise an
   // empty string.
   const std::string& refusal_code() const { return refusal_code_; }
-  // Returns a login that is reused for half of `lifetime` (in seconds), and for at most an hour.
+  // Returns a login that is reused for half of `lifetime_seconds`, and for at most an hour.
   std::optional<Login> LoginFor(std::string username, std::string password,
-                                std::int64_t lifetime) const;
+                                std::int64_t lifetime_seconds) const;
 
  private:
   const Environment& environment_;

@@ -42,7 +42,7 @@ MaybeLogin GoogleLogin(std::string_view host, Exchange& exchange) {
           .value();
   if (!kHosts->FullMatch(host)) return std::optional<Login>();
   PC_ASSIGN(const AccessToken token, GoogleToken(exchange));
-  return exchange.LoginFor("oauth2accesstoken", token.text, token.lifetime);
+  return exchange.LoginFor("oauth2accesstoken", token.text, token.lifetime_seconds);
 }
 
 base::Result<KmsKey> GoogleKey(const signature::KmsAddress& address, Exchange& exchange) {

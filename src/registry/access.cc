@@ -54,7 +54,7 @@ std::string BasicAuthorization(const Login& login) {
 
 }  // namespace
 
-bool IsMoved(const net::HttpResponse& response) {
+bool IsRedirectResponse(const net::HttpResponse& response) {
   return response.status / 100 == 3 && !response.location.empty();
 }
 
@@ -93,7 +93,7 @@ net::TaskResult Access::TryLogins(absl::FunctionRef<net::TaskResult()> task) {
     failures.push_back({attempt_, result.TakeError()});
     is_renewed = is_forbidden && logins_.Renew();
   } while (std::exchange(is_renewed, false) || logins_.Advance());
-  return Conclude(std::move(failures));
+  return MostInformativeError(std::move(failures));
 }
 
 const Login& Access::UseLogin() {
@@ -116,7 +116,7 @@ void Access::CheckThatImageIsVisible() {
   static_cast<void>(Get({PathOf("manifests", image_.digest), 0, Read::Kind::kHead}));
 }
 
-base::Error Access::Conclude(std::vector<FailedAttempt> failures) {
+base::Error Access::MostInformativeError(std::vector<FailedAttempt> failures) {
   // The kinds of failure, ordered from the least to the most informative.
   enum class Weight : std::uint8_t { kRejected, kOutage, kNothingFound, kOutageOfReader, kAnswer };
   const auto weigh = [this](const Attempt& attempt, base::ErrorCode code) {
@@ -160,7 +160,7 @@ bool Access::NeedsOtherLogin(const FailedAttempt& failure) {
 bool Access::IsOutage(const Attempt& attempt) {
   const auto works = [&] { return attempt.has_read || IsAccepted(attempt.authorization); };
   if (attempt.owner == Login::Owner::kPod)
-    return !attempt.is_throttled && !attempt.is_damaged && works();
+    return !attempt.is_throttled && !attempt.is_malformed_response && works();
   if (attempt.owner == Login::Owner::kAdministrator) return !attempt.is_throttled || works();
   return true;
 }
@@ -181,12 +181,12 @@ std::string Access::PathOf(std::string_view kind, const std::string& reference) 
 
 base::Error Access::Failure(const std::string& path, const net::HttpResponse& response) {
   base::Error error = StatusError("GET " + Origin() + path.substr(0, path.find('?')), response);
-  if (response.status < 400) attempt_.is_damaged = true;
+  if (response.status < 400) attempt_.is_malformed_response = true;
   return error;
 }
 
-base::Error Access::Broken(std::string why) {
-  attempt_.is_damaged = true;
+base::Error Access::MalformedResponse(std::string why) {
+  attempt_.is_malformed_response = true;
   return {base::ErrorCode::kIo, std::move(why)};
 }
 
@@ -205,11 +205,11 @@ base::Result<void> Access::FindScheme() {
     response = std::move(plain);
   }
   scheme_ = is_secure ? "https" : "http";
-  client_.schemes.Put(host_, scheme_, kRemembered);
+  client_.schemes.Put(host_, scheme_, kRegistryCacheTtl);
   if (const Challenge challenge = ParseChallenge(response->challenges);
       IsDenied(*response) && challenge.is_bearer)
     Remember(challenge);
-  if (response->status == 200) client_.open_hosts.Put(Origin(), true, kRemembered);
+  if (response->status == 200) client_.open_hosts.Put(Origin(), true, kRegistryCacheTtl);
   return {};
 }
 
@@ -245,8 +245,9 @@ base::Result<net::HttpResponse> Access::Send(const Read& read, const std::string
   constexpr int kMaxHosts = 5;
   attempt_.authorization = authorization;
   PC_ASSIGN(net::HttpResponse response, SendTo(read, Origin() + read.path, authorization));
-  for (int hosts = 0; IsMoved(response); ++hosts) {
-    if (hosts == kMaxHosts) return Broken("GET " + Origin() + read.path + ": too many redirects");
+  for (int hosts = 0; IsRedirectResponse(response); ++hosts) {
+    if (hosts == kMaxHosts)
+      return MalformedResponse("GET " + Origin() + read.path + ": too many redirects");
     PC_ASSIGN(const net::Endpoint to, net::ParseEndpoint(response.location));
     // GHCR has no referrers API. It redirects such requests to a rate-limited web page under "/-/",
     // so that redirect is not followed.
@@ -280,7 +281,7 @@ base::Result<Authorization> Access::RequestToken(const Challenge& challenge, con
   const auto realm = net::ParseEndpoint(challenge.realm);
   if (!realm.ok() || (!realm->is_tls() && !allows_insecure_ &&
                       !(allows_http_ && net::IsLoopbackHost(realm->host)))) {
-    return Broken("the token service of " + host_ + " has no valid HTTPS URL");
+    return MalformedResponse("the token service of " + host_ + " has no valid HTTPS URL");
   }
   const std::string service = "service=" + go::QueryEscape(challenge.service);
   net::HttpRequest request;
@@ -315,7 +316,7 @@ base::Result<Authorization> Access::RequestToken(const Challenge& challenge, con
   const doc::Value answer = json::Parse(response.body, arena, {.max_depth = 200}).value_or({});
   std::string token(answer.StringAt("token"));
   if (token.empty()) token = answer.StringAt("access_token");
-  if (token.empty()) return Broken(realm->Shown() + " returned no token");
+  if (token.empty()) return MalformedResponse(realm->Shown() + " returned no token");
   Authorization out{kBearer + token};
   if (const doc::Value* life = answer.Find("expires_in"); life != nullptr && life->is_int()) {
     out.expires = std::chrono::steady_clock::now() +
@@ -332,7 +333,7 @@ void Access::Remember(Challenge challenge) {
   // The scope is specific to one repository. The rest of the challenge is cached for the whole
   // host.
   challenge.scope.clear();
-  client_.challenges.Put(Origin(), challenge, kRemembered,
+  client_.challenges.Put(Origin(), challenge, kRegistryCacheTtl,
                          challenge.realm.size() + challenge.service.size());
 }
 
@@ -397,7 +398,7 @@ base::Result<net::HttpResponse> Access::SendWithLogin(const Read& read) {
       if (root.ok() && IsDenied(*root) && !root->challenges.empty()) {
         response = std::move(*root);
       } else {
-        client_.open_hosts.Put(Origin(), true, kRemembered);
+        client_.open_hosts.Put(Origin(), true, kRegistryCacheTtl);
       }
     }
     if (!IsDenied(response)) return response;

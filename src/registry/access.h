@@ -24,7 +24,7 @@ namespace portcullis::registry {
 
 inline constexpr std::size_t kMaxManifest = std::size_t{4} << 20;
 // How long content and facts learned from a registry stay cached.
-inline constexpr std::chrono::minutes kRemembered(5);
+inline constexpr std::chrono::minutes kRegistryCacheTtl(5);
 
 struct Read {
   enum class Kind : std::uint8_t { kContent, kHead, kReferrers };
@@ -34,7 +34,7 @@ struct Read {
 };
 
 // Returns true if the response is a redirect.
-bool IsMoved(const net::HttpResponse& response);
+bool IsRedirectResponse(const net::HttpResponse& response);
 
 class Access {
  public:
@@ -58,7 +58,7 @@ class Access {
   base::Error Failure(const std::string& path, const net::HttpResponse& response);
   // Returns the error for a malformed response. It counts as an outage, unless the request used a
   // login from a Pod's pull secrets.
-  base::Error Broken(std::string why);
+  base::Error MalformedResponse(std::string why);
   std::string PathOf(std::string_view kind, const std::string& reference) const;
   std::string Origin() const { return scheme_ + "://" + host_; }
   std::string CacheKey() const { return logins_.Key(); }
@@ -76,7 +76,7 @@ class Access {
     bool has_read = false;     // True once the login has read content from the repository.
     bool is_throttled = false;  // a response had the status 429
     // True if a response was malformed, such as a web page in place of JSON.
-    bool is_damaged = false;
+    bool is_malformed_response = false;
   };
   struct FailedAttempt {
     Attempt attempt;
@@ -89,7 +89,7 @@ class Access {
   // repository is hidden from the login, or only lacks what the task asked for.
   void CheckThatImageIsVisible();
   // Returns the most informative error after every login has failed.
-  base::Error Conclude(std::vector<FailedAttempt> failures);
+  base::Error MostInformativeError(std::vector<FailedAttempt> failures);
   bool IsOutage(const Attempt& attempt);
   // Returns true if the failed attempt shows only that its login was refused.
   static bool NeedsOtherLogin(const FailedAttempt& failure);

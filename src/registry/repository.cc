@@ -25,7 +25,7 @@ bool LacksReferrersApi(const net::HttpResponse& response) {
            !json::Parse(response.body, arena, {.max_depth = 200}).value_or({}).is_map();
   }
   return response.status == 404 || response.status == 400 || response.status == 406 ||
-         response.status == 501 || IsMoved(response);
+         response.status == 501 || IsRedirectResponse(response);
 }
 
 base::Result<std::string> CheckedDigest(std::string_view digest) {
@@ -84,9 +84,9 @@ base::Result<std::string> Repository::GetContent(std::string_view kind,
   if (response.status != 200) return access_.Failure(path, response);
   const std::string digest = DigestOf(response.body);
   if (IsDigest(reference) && digest != reference)
-    return access_.Broken("GET " + access_.Origin() + path + ": the content has the digest " +
-                          digest);
-  client_.contents.Put(key + digest, response.body, kRemembered, response.body.size());
+    return access_.MalformedResponse("GET " + access_.Origin() + path +
+                                     ": the content has the digest " + digest);
+  client_.contents.Put(key + digest, response.body, kRegistryCacheTtl, response.body.size());
   return std::move(response.body);
 }
 
@@ -98,7 +98,8 @@ base::Result<doc::Value> Repository::Parse(std::string_view text, std::string_vi
   PC_TRY(budget_.Charge(text.size() + static_cast<std::size_t>(values) * sizeof(doc::Value)));
   const auto parsed = json::Parse(text, arena_, {.max_depth = 200});
   if (parsed.ok() && parsed->is_map()) return *parsed;
-  return access_.Broken(std::string(what) + " from " + image_.Name() + " is not a JSON object");
+  return access_.MalformedResponse(std::string(what) + " from " + image_.Name() +
+                                   " is not a JSON object");
 }
 
 base::Result<Manifest> Repository::GetManifest(const std::string& reference) {
@@ -148,7 +149,7 @@ base::Result<std::vector<doc::Value>> Repository::GetReferrers(const std::string
     PC_ASSIGN(const net::Endpoint current, net::ParseEndpoint(access_.Origin() + path));
     const auto next = net::ResolveLocation(current, link);
     if (!next.ok() || next->host != current.host)
-      return access_.Broken("the list of referrers continues on another host");
+      return access_.MalformedResponse("the list of referrers continues on another host");
     path = next->url.EscapedPath() + "?" + next->url.raw_query;
   }
   return base::Error(base::ErrorCode::kTooMany, "the list of referrers has more than " +

@@ -20,7 +20,7 @@ namespace portcullis::registry {
 namespace {
 
 template <typename T>
-base::Result<T> OfFlag(const std::string& flag, base::Result<T> result) {
+base::Result<T> WithFlagInError(const std::string& flag, base::Result<T> result) {
   if (result.ok()) return result;
   return base::Error(base::ErrorCode::kInvalid, flag + ": " + result.error().message);
 }
@@ -37,8 +37,8 @@ std::vector<std::string> RegistryHosts(const Options& options) {
 // Returns the verifier cached under `key`, or creates and caches it. Verifiers are cached because
 // OpenSSL takes longer to parse a key than to verify a signature.
 template <typename T, typename Create>
-base::Result<T> Compiled(net::ExpiringCache<T>& cache, const std::string& key,
-                         const Create& create) {
+base::Result<T> CachedVerifier(net::ExpiringCache<T>& cache, const std::string& key,
+                               const Create& create) {
   if (auto known = cache.Find(key)) return std::move(*known);
   base::Result<T> made = create();
   if (made.ok()) cache.Put(key, *made, std::chrono::hours(1), 8 * key.size());
@@ -121,7 +121,7 @@ net::TaskResult VerifyBlob(const doc::Value& blob, const Search& search) {
 struct Service::Settings {
   net::HostList hosts;
   net::HostList http_hosts;
-  std::int64_t cache_ttl = 0;
+  std::int64_t cache_ttl_nanoseconds = 0;
   std::shared_ptr<transport::TrustStore> trust;
   net::Resolver resolver;
 };
@@ -129,7 +129,7 @@ struct Service::Settings {
 Service::Service(Options options, Settings settings, std::size_t memory)
     : options_(std::move(options)),
       http_hosts_(std::move(settings.http_hosts)),
-      cache_ttl_(settings.cache_ttl),
+      cache_ttl_(settings.cache_ttl_nanoseconds),
       http_(std::move(settings.trust), std::move(settings.resolver)),
       client_(http_, std::move(settings.hosts)),
       roots_(options_, client_, pool_),
@@ -142,26 +142,27 @@ base::Result<std::shared_ptr<Service>> Service::Create(const Options& options, s
   Settings settings;
   settings.resolver = std::move(resolver);
   PC_ASSIGN(settings.hosts,
-            OfFlag("--registry-hosts", net::HostList::Parse(RegistryHosts(options))));
-  PC_ASSIGN(settings.http_hosts, OfFlag("--allow-http", net::HostList::Parse(options.http_hosts)));
-  PC_ASSIGN(settings.cache_ttl,
-            OfFlag("--image-cache-ttl", go::ParseGoDuration(options.cache_ttl)));
-  if (settings.cache_ttl < 0 ||
-      std::chrono::nanoseconds(settings.cache_ttl) > std::chrono::hours(8760)) {
+            WithFlagInError("--registry-hosts", net::HostList::Parse(RegistryHosts(options))));
+  PC_ASSIGN(settings.http_hosts,
+            WithFlagInError("--allow-http", net::HostList::Parse(options.http_hosts)));
+  PC_ASSIGN(settings.cache_ttl_nanoseconds,
+            WithFlagInError("--image-cache-ttl", go::ParseGoDuration(options.cache_ttl)));
+  if (settings.cache_ttl_nanoseconds < 0 ||
+      std::chrono::nanoseconds(settings.cache_ttl_nanoseconds) > std::chrono::hours(8760)) {
     return base::Error(base::ErrorCode::kInvalid,
                        "--image-cache-ttl: must be between 0s and 8760h");
   }
   PC_ASSIGN(settings.trust,
-            OfFlag("--registry-ca", transport::TrustStore::Create(options.ca_files)));
+            WithFlagInError("--registry-ca", transport::TrustStore::Create(options.ca_files)));
   if (!options.tuf_mirror.empty())
-    PC_TRY(OfFlag("--tuf-mirror", net::ParseEndpoint(options.tuf_mirror)));
+    PC_TRY(WithFlagInError("--tuf-mirror", net::ParseEndpoint(options.tuf_mirror)));
   if (!options.tuf_root.empty())
-    PC_TRY(OfFlag("--tuf-root", base::ReadSmallFile(options.tuf_root)));
+    PC_TRY(WithFlagInError("--tuf-root", base::ReadSmallFile(options.tuf_root)));
   std::shared_ptr<Service> out(new Service(options, std::move(settings), memory));
   for (const std::string& address : options.kms_keys)
-    PC_TRY(OfFlag("--allow-kms", out->kms_.Allow(address)));
+    PC_TRY(WithFlagInError("--allow-kms", out->kms_.Allow(address)));
   if (!options.trusted_root.empty())
-    PC_TRY(OfFlag("--trusted-root", out->roots_.FromFile(options.trusted_root)));
+    PC_TRY(WithFlagInError("--trusted-root", out->roots_.FromFile(options.trusted_root)));
   return out;
 }
 
@@ -242,7 +243,8 @@ net::TaskResult Service::RunVerification(const Verification& verification,
       return signature::NotaryVerifier::Create(doc::MapAt(*notary, "certs").StringAt("value"),
                                                doc::MapAt(*notary, "tsaCerts").StringAt("value"));
     };
-    PC_ASSIGN(const auto verifier, Compiled(notary_verifiers_, verification.attestor, create));
+    PC_ASSIGN(const auto verifier,
+              CachedVerifier(notary_verifiers_, verification.attestor, create));
     search.notary = &verifier;
     return FindVerified(search, repository, client_);
   }
@@ -258,9 +260,9 @@ net::TaskResult Service::RunVerification(const Verification& verification,
       read.ignore_sct = true;
     return signature::Verifier::Create(read);
   };
-  PC_ASSIGN(
-      const auto verifier,
-      Compiled(cosign_verifiers_, verification.attestor + (skips_annotations ? "-" : ""), create));
+  PC_ASSIGN(const auto verifier,
+            CachedVerifier(cosign_verifiers_,
+                           verification.attestor + (skips_annotations ? "-" : ""), create));
   search.cosign = &verifier;
   if (const doc::Value* blob = doc::Member(attestation, "blob")) return VerifyBlob(*blob, search);
   return FindVerified(search, repository, client_);

@@ -82,7 +82,7 @@ class Searcher {
 
   net::TaskResult Run() {
     for (const Storage storage : Order()) {
-      if (!Counts(storage)) continue;
+      if (!IsSearched(storage)) continue;
       const std::size_t judged_before = judged_;
       const bool had_documents = has_documents();
       NoteUnread(storage == Storage::kCosignTag ? VisitTag() : VisitReferrers(storage));
@@ -121,16 +121,16 @@ class Searcher {
     none.formats.clear();
     Searcher rest(none, repository_, client_);
     rest.others_ = others_;
-    if (!Counts(Storage::kCosignTag)) rest.NoteUnread(rest.VisitTag());
+    if (!IsSearched(Storage::kCosignTag)) rest.NoteUnread(rest.VisitTag());
     for (const Storage storage : {Storage::kReferrersApi, Storage::kReferrersTag}) {
-      if (!Counts(storage)) rest.NoteUnread(rest.VisitReferrers(storage));
+      if (!IsSearched(storage)) rest.NoteUnread(rest.VisitReferrers(storage));
     }
     constexpr const char* kNames[] = {
         "a cosign tag (type: Cosign)", "a cosign referrer (cosignOCI11: true)",
         "a Sigstore bundle (type: SigstoreBundle)", "a Notary signature (type: Notary)"};
     std::string out;
     for (const Format format : rest.others_) {
-      if (format == Format::kOther || Counts(format)) continue;
+      if (format == Format::kOther || IsSearched(format)) continue;
       out.append(out.empty() ? "; the image is signed in another format: " : ", ")
           .append(kNames[static_cast<std::size_t>(format)]);
     }
@@ -140,15 +140,15 @@ class Searcher {
  private:
   bool wants_documents() const { return !search_.attestation_type.empty(); }
   bool has_documents() const { return !documents_.empty() || !newest_.empty(); }
-  bool Counts(Format format) const { return std::ranges::count(search_.formats, format) != 0; }
-  bool Counts(Storage storage) const {
+  bool IsSearched(Format format) const { return std::ranges::count(search_.formats, format) != 0; }
+  bool IsSearched(Storage storage) const {
     return std::ranges::any_of(search_.formats, [&](Format format) {
       return (format == Format::kCosignTag) == (storage == Storage::kCosignTag);
     });
   }
   bool WantsArtifact(std::string_view type) const {
-    return wants_documents() && Counts(Format::kNotary) ? type == search_.attestation_type
-                                                        : Counts(FormatOf(type));
+    return wants_documents() && IsSearched(Format::kNotary) ? type == search_.attestation_type
+                                                            : IsSearched(FormatOf(type));
   }
 
   std::array<Storage, 3> Order() const {
@@ -163,12 +163,12 @@ class Searcher {
   }
 
   bool IsOtherType(std::string_view predicate_type) const {
-    return !predicate_type.empty() && !Counts(Format::kNotary) &&
+    return !predicate_type.empty() && !IsSearched(Format::kNotary) &&
            predicate_type != (wants_documents() ? search_.attestation_type : kSignaturePredicate);
   }
   // Returns true if an attestation is skipped because it has another predicate type. A search for a
   // signature skips nothing: as in cosign, any bundle counts as a signature.
-  bool Skips(std::string_view predicate_type) {
+  bool SkipIfOtherType(std::string_view predicate_type) {
     const bool skips = wants_documents() && IsOtherType(predicate_type);
     has_other_types_ = has_other_types_ || skips;
     return skips;
@@ -253,7 +253,7 @@ class Searcher {
         search_.tag_prefix + TagOf(search_.digest) + (wants_documents() ? ".att" : ".sig");
     PC_ASSIGN(const Manifest manifest,
               has_documents() ? GetTagIfPresent(tag) : OrEmpty(repository_.GetManifest(tag)));
-    if (Counts(Format::kCosignTag)) return VisitLayers(manifest.document, Format::kCosignTag);
+    if (IsSearched(Format::kCosignTag)) return VisitLayers(manifest.document, Format::kCosignTag);
     if (manifest.size != 0) others_.insert(Format::kCosignTag);
     return {};
   }
@@ -298,7 +298,8 @@ class Searcher {
     for (const doc::Value& descriptor : descriptors) {
       const std::string_view type = descriptor.StringAt("artifactType");
       others_.insert(FormatOf(type));
-      if ((!IsUntyped(type) && !WantsArtifact(type)) || Skips(DeclaredType(descriptor))) continue;
+      if ((!IsUntyped(type) && !WantsArtifact(type)) || SkipIfOtherType(DeclaredType(descriptor)))
+        continue;
       if (!visited_.insert(descriptor.StringAt("digest")).second) continue;
       if (visited_.size() > kMaxCandidates) return TooMany("referrers");
       VisitCandidate([&] { return VisitReferrer(descriptor); });
@@ -316,7 +317,7 @@ class Searcher {
     const std::string_view type = ArtifactTypeOf(manifest.document);
     others_.insert(FormatOf(type));
     if (!WantsArtifact(type)) return {};
-    if (wants_documents() && Counts(Format::kNotary)) return VisitNotaryAttestation(manifest);
+    if (wants_documents() && IsSearched(Format::kNotary)) return VisitNotaryAttestation(manifest);
     return VisitLayers(manifest.document, FormatOf(type));
   }
 
@@ -352,7 +353,7 @@ class Searcher {
     std::size_t candidates = 0;
     for (const doc::Value& layer : doc::Items(manifest, "layers")) {
       const std::string_view type = DeclaredType(format == Format::kBundle ? manifest : layer);
-      if (Skips(type)) continue;
+      if (SkipIfOtherType(type)) continue;
       if (++candidates > kMaxCandidates) return TooMany("signatures");
       VisitCandidate([&] { return VisitLayer(layer, manifest, format, !type.empty()); });
       if (is_signed_) break;
@@ -380,7 +381,8 @@ class Searcher {
                              " MiB is too large to read, and no annotation names its type");
     }
     PC_ASSIGN(const std::string content, repository_.GetBlob(digest));
-    if (wants_documents() && !declares_type && Skips(signature::ClaimedPredicateType(content)))
+    if (wants_documents() && !declares_type &&
+        SkipIfOtherType(signature::ClaimedPredicateType(content)))
       return {};
     if (search_.only_presence) {
       is_signed_ = true;
@@ -455,13 +457,13 @@ class Searcher {
     for (const std::string& reason : reasons_)
       reasons.append(reasons.empty() ? ": " : "; ").append(reason);
     if (wants_documents()) return "no matching attestations" + reasons;
-    if (Counts(Format::kNotary)) {
+    if (IsSearched(Format::kNotary)) {
       const std::string name = repository_.image().Name() + "@" + search_.digest;
       return "failed to verify " + name + ": " +
              (reasons.empty() ? "no signature is associated with \"" + name + "\""
                               : "signature verification failed" + reasons);
     }
-    if (!Counts(Format::kCosignTag))
+    if (!IsSearched(Format::kCosignTag))
       return "sigstore bundle verification failed: no matching signatures found" + reasons;
     return reasons.empty() ? "no signatures found" : "no matching signatures" + reasons;
   }

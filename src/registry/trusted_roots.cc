@@ -21,14 +21,14 @@ constexpr std::chrono::years kUntilEvicted(10);
 
 // Returns the error for an invalid field of a policy. Its code is kRefused: no retry can fix the
 // policy, so the failurePolicy must not decide.
-base::Error Mistake(std::string_view field, const base::Error& error) {
+base::Error InvalidAttestorField(std::string_view field, const base::Error& error) {
   return {base::ErrorCode::kRefused, std::string(field) + ": " + error.message};
 }
 
 template <typename T>
-base::Result<T> OfField(std::string_view field, base::Result<T> result) {
+base::Result<T> WithAttestorField(std::string_view field, base::Result<T> result) {
   if (result.ok()) return result;
-  return Mistake(field, result.error());
+  return InvalidAttestorField(field, result.error());
 }
 
 bool IsUrl(std::string_view path) {
@@ -41,12 +41,12 @@ struct TrustedRoots::Mirror {
   std::string url;
   // The URL from which the initial TUF root is downloaded while `state` has no root.
   std::string root_url;
-  bool is_of_policy = false;
+  bool is_set_by_policy = false;
   net::Guard guard;
   signature::TufState state;
   Root root;
-  std::int64_t expires = 0;
-  std::int64_t refresh_at = 0;
+  std::int64_t expires_unix_seconds = 0;
+  std::int64_t refresh_at_unix_seconds = 0;
   bool is_updating = false;
   base::Error problem;  // why the last update failed
   std::condition_variable updated;
@@ -58,7 +58,7 @@ base::Result<TrustedRoots::Root> TrustedRoots::Find(const doc::Value& cosign,
   // A `trustedRoot` whose expression yields an empty value is an error. It must not fall back to
   // Sigstore's public root.
   if (given.size() != 0)
-    return OfField("trustedRoot", FromText(std::string(given.StringAt("value"))));
+    return WithAttestorField("trustedRoot", FromText(std::string(given.StringAt("value"))));
   const doc::Value tuf = doc::MapAt(cosign, "tuf");
   if (tuf.size() == 0 && !options_.trusted_root.empty()) return FromFile(options_.trusted_root);
   return FromTuf(tuf, budget);
@@ -80,9 +80,10 @@ base::Result<TrustedRoots::Root> TrustedRoots::FromText(const std::string& text)
 
 base::Result<std::string> TrustedRoots::InitialTufRoot(const doc::Value& given) const {
   if (const std::string_view data = given.StringAt("data"); !data.empty())
-    return OfField("tuf.root.data", go::Base64Decode(data));
+    return WithAttestorField("tuf.root.data", go::Base64Decode(data));
   if (const std::string path(given.StringAt("path")); !path.empty())
-    return IsUrl(path) ? std::string() : OfField("tuf.root.path", base::ReadSmallFile(path));
+    return IsUrl(path) ? std::string()
+                       : WithAttestorField("tuf.root.path", base::ReadSmallFile(path));
   if (!options_.tuf_root.empty()) return base::ReadSmallFile(options_.tuf_root);
   return std::string(signature::SigstoreTufRoot());
 }
@@ -106,13 +107,13 @@ base::Result<TrustedRoots::Root> TrustedRoots::FromTuf(const doc::Value& tuf,
   std::string url(tuf.StringAt("mirror"));
   if (url.empty()) url = options_.tuf_mirror;
   if (url.empty()) url = signature::kSigstoreMirror;
-  PC_ASSIGN(const net::Endpoint endpoint, OfField("tuf.mirror", net::ParseEndpoint(url)));
+  PC_ASSIGN(const net::Endpoint endpoint, WithAttestorField("tuf.mirror", net::ParseEndpoint(url)));
   const doc::Value first_root = doc::MapAt(tuf, "root");
   PC_ASSIGN(const std::string initial, InitialTufRoot(first_root));
   const std::string path(first_root.StringAt("path"));
-  const bool is_of_policy =
+  const bool is_set_by_policy =
       !tuf.StringAt("mirror").empty() || !first_root.StringAt("data").empty() || !path.empty();
-  const std::string key = DigestOf(initial) + DigestOf(path) + (is_of_policy ? "+" : "-") + url;
+  const std::string key = DigestOf(initial) + DigestOf(path) + (is_set_by_policy ? "+" : "-") + url;
 
   std::unique_lock lock(mutex_);
   std::shared_ptr<Mirror> mirror = mirrors_.Find(key).value_or(nullptr);
@@ -120,18 +121,18 @@ base::Result<TrustedRoots::Root> TrustedRoots::FromTuf(const doc::Value& tuf,
     mirror = std::make_shared<Mirror>();
     mirror->url = url;
     if (IsUrl(path)) mirror->root_url = path;
-    mirror->is_of_policy = is_of_policy;
+    mirror->is_set_by_policy = is_set_by_policy;
     mirror->guard = client_.GuardFor(endpoint.host);
     mirror->state.root = initial;
     mirrors_.Put(key, mirror, kUntilEvicted, kTrustedRootBytes + initial.size());
   }
   const std::int64_t now = UnixTime();
-  if (now >= mirror->expires) {
+  if (now >= mirror->expires_unix_seconds) {
     lock.unlock();
     return Update(*mirror, budget);
   }
-  if (now >= mirror->refresh_at) {
-    mirror->refresh_at = now + kTufRetrySeconds;
+  if (now >= mirror->refresh_at_unix_seconds) {
+    mirror->refresh_at_unix_seconds = now + kTufRetrySeconds;
     const auto refresh = [this, mirror](net::TaskBudget& own) -> net::TaskResult {
       PC_TRY(Update(*mirror, own));
       return std::string();
@@ -170,17 +171,18 @@ base::Result<TrustedRoots::Root> TrustedRoots::Update(Mirror& mirror, net::TaskB
     if (root.ok()) {
       mirror.root = *root;
       mirror.state = std::move(target->state);
-      mirror.expires = target->expires;
-      mirror.refresh_at = UnixTime() + kTufRefreshSeconds;
+      mirror.expires_unix_seconds = target->expires_unix_seconds;
+      mirror.refresh_at_unix_seconds = UnixTime() + kTufRefreshSeconds;
     } else {
       mirror.problem = root.error();
     }
     mirror.is_updating = false;
     mirror.updated.notify_all();
   }
-  if (UnixTime() < mirror.expires) return mirror.root;
+  if (UnixTime() < mirror.expires_unix_seconds) return mirror.root;
   const base::ErrorCode code = mirror.problem.code;
-  if (mirror.is_of_policy && code != base::ErrorCode::kIo) return Mistake("tuf", mirror.problem);
+  if (mirror.is_set_by_policy && code != base::ErrorCode::kIo)
+    return InvalidAttestorField("tuf", mirror.problem);
   // kForbidden means that the mirror's host is not allowed. That is not an outage, so it becomes
   // kRefused.
   return base::Error(

@@ -131,9 +131,9 @@ base::Result<Verified> NotaryVerifier::Verify(std::string_view envelope,
     if (!stamp.names_signer) {
       return Invalid("the timestamp does not identify its signing certificate");
     }
-    PC_TRY(CheckNotaryChain(chain, stamp.time - stamp.accuracy));
+    PC_TRY(CheckNotaryChain(chain, stamp.time - stamp.accuracy_seconds));
     for (const Certificate& certificate : chain) {
-      PC_TRY(CheckValidAt(certificate, stamp.time + stamp.accuracy));
+      PC_TRY(CheckValidAt(certificate, stamp.time + stamp.accuracy_seconds));
     }
     PC_TRY(CheckRevocation(stamp.chain, environment));
   }

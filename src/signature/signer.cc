@@ -12,7 +12,7 @@ namespace portcullis::signature {
 namespace {
 
 // How far a log's clock may be ahead of ours, in seconds.
-constexpr std::int64_t kClockSkew = 300;
+constexpr std::int64_t kLogClockSkewSeconds = 300;
 
 class SignerCheck {
  public:
@@ -27,7 +27,8 @@ class SignerCheck {
     // The signature is checked first, so that a signature by another key causes no network request.
     PC_TRY(CheckSignature());
     base::Result<Verified> verified = CheckEvidence();
-    if (!verified.ok() && verified.error().code == base::ErrorCode::kIo) PC_TRY(RejectStranger());
+    if (!verified.ok() && verified.error().code == base::ErrorCode::kIo)
+      PC_TRY(RejectUntrustedSigner());
     return verified;
   }
 
@@ -50,7 +51,7 @@ class SignerCheck {
   // Fails if the signer's identity or certificate chain is untrusted. It runs after an outage: the
   // failurePolicy may ignore an outage, so a signer that could never be trusted must get a definite
   // error.
-  base::Result<void> RejectStranger() {
+  base::Result<void> RejectUntrustedSigner() {
     PC_TRY(attestor_.identity.Match(certificate_));
     if (!needs_chain_) return {};
     times_ = {Seconds(X509_get0_notBefore(certificate_.get())).value_or(environment_.now)};
@@ -191,7 +192,7 @@ class SignerCheck {
         if (!IsFromLog(entry, log)) continue;
         PC_TRY(VerifyLogged(entry, log));
         PC_TRY(CheckEntryBody(entry, material_, signing_));
-        if (time > environment_.now + kClockSkew) {
+        if (time > environment_.now + kLogClockSkewSeconds) {
           return Invalid("the entry's time is in the future: " + TimeText(time));
         }
         if (!log.period.Contains(time)) {

@@ -56,11 +56,11 @@ base::Result<Timestamp> ReadTokenInfo(CMS_ContentInfo* token, std::string_view m
   Timestamp timestamp;
   timestamp.time = *time;
   if (const TS_ACCURACY* accuracy = TS_TST_INFO_get_accuracy(info.get())) {
-    timestamp.accuracy =
+    timestamp.accuracy_seconds =
         std::clamp<long>(ASN1_INTEGER_get(TS_ACCURACY_get_seconds(accuracy)), 0, INT32_MAX);
     if (TS_ACCURACY_get_millis(accuracy) != nullptr ||
         TS_ACCURACY_get_micros(accuracy) != nullptr) {
-      ++timestamp.accuracy;
+      ++timestamp.accuracy_seconds;
     }
   }
   return timestamp;

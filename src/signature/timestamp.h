@@ -14,7 +14,7 @@ namespace portcullis::signature {
 
 struct Timestamp {
   std::int64_t time = 0;
-  std::int64_t accuracy = 0;  // seconds, rounded up
+  std::int64_t accuracy_seconds = 0;  // rounded up
   Certificates chain;
   // True if the token has a signingCertificateV2 attribute that matches `chain`.
   bool names_signer = false;

@@ -47,7 +47,7 @@ TEST_F(TimestampToken, AccuracyIsRoundedUp) {
   for (const auto& [hex, seconds] : cases) {
     const auto stamp = Verify(SignToken(tsa, TokenInfo("message", FromHex(hex))));
     ASSERT_EQ(Outcome(stamp), "accepted") << hex;
-    EXPECT_EQ(stamp->accuracy, seconds);
+    EXPECT_EQ(stamp->accuracy_seconds, seconds);
   }
 }
 

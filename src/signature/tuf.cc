@@ -68,7 +68,8 @@ class TufUpdate {
     PC_ASSIGN(const TufMetadata targets, LoadListed("targets", snapshot));
     TufTarget out{
         {},
-        std::min({root_.expires, timestamp.expires, snapshot.expires, targets.expires}),
+        std::min({root_.expires_unix_seconds, timestamp.expires_unix_seconds,
+                  snapshot.expires_unix_seconds, targets.expires_unix_seconds}),
         {std::string(root_.text), std::string(timestamp.text), std::string(snapshot.text)}};
     if (name != kTrustedRootTarget || ListedFile(targets, "targets", name).ok()) {
       PC_ASSIGN(out.content, DownloadTarget(targets, name));
@@ -122,11 +123,11 @@ class TufUpdate {
   }
 
   base::Result<void> CheckFresh(const TufMetadata& metadata) const {
-    if (now_ < metadata.expires) return {};
+    if (now_ < metadata.expires_unix_seconds) return {};
     // An expired root is a definite error and not an outage: a root that the mirror cannot update
     // usually belongs to another repository.
-    return (metadata.role == "root" ? Invalid : Unavailable)(metadata.role + ".json expired on " +
-                                                             TimeText(metadata.expires));
+    return (metadata.role == "root" ? Invalid : Unavailable)(
+        metadata.role + ".json expired on " + TimeText(metadata.expires_unix_seconds));
   }
 
   static base::Result<void> CheckNoRollback(const TufMetadata& old, const TufMetadata& current) {

@@ -37,7 +37,7 @@ struct PemTargets {
 
 struct TufTarget {
   std::string content;
-  std::int64_t expires = 0;  // The earliest expiry of the metadata files, in seconds since 1970.
+  std::int64_t expires_unix_seconds = 0;  // the earliest expiry among the metadata files
   TufState state;
   // Set instead of `content` if the repository has no trusted_root.json.
   std::optional<PemTargets> pem = {};

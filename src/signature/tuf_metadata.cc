@@ -84,7 +84,7 @@ base::Result<TufMetadata> ParseTufMetadata(std::string_view text, const std::str
   if (metadata.version == 0 || metadata.version == INT64_MAX) {
     return Invalid(name + ": version is out of range");
   }
-  PC_ASSIGN(metadata.expires, Within(name, TimeAt(metadata.fields, "expires")));
+  PC_ASSIGN(metadata.expires_unix_seconds, Within(name, TimeAt(metadata.fields, "expires")));
   return metadata;
 }
 

@@ -19,7 +19,7 @@ struct TufMetadata {
   doc::Value document;
   doc::Value fields;  // the part that is signed
   std::int64_t version = 0;
-  std::int64_t expires = 0;
+  std::int64_t expires_unix_seconds = 0;
 };
 
 // Parses the metadata file of `role`, without verifying its signatures. The result points into

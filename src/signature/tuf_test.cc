@@ -164,7 +164,7 @@ TEST_F(Tuf, ResumesWhenEachResponseArrivesLater) {
     return ready(request);
   };
   for (int i = 0; i < 5; ++i) EXPECT_OUTCOME(Update(), "undecided");
-  EXPECT_EQ(Update()->expires, kSignedAt + kDay);
+  EXPECT_EQ(Update()->expires_unix_seconds, kSignedAt + kDay);
 }
 
 TEST_F(Tuf, TheMirrorCannotCutOffThePath) {

@@ -126,7 +126,7 @@ void CountOrPercent(const Node& node) {
       "'93%', regex used for validation is '[0-9]+%')");
 }
 
-void CountOrShare(const Node& node) {
+void CountOrPercentUpTo100(const Node& node) {
   CountOrPercent(node);
   if (IsPercent(node.Text()) && NumberOrPercent(node) > 100)
     node.Invalid("must not be greater than 100%");

@@ -52,7 +52,7 @@ void MaxItems(const Node& node) {
 // Returns the number in an integer or a percentage: both 3 and "3%" give 3.
 std::int64_t NumberOrPercent(const Node& node);
 void CountOrPercent(const Node& node);
-void CountOrShare(const Node& node);  // like CountOrPercent, but at most 100%
+void CountOrPercentUpTo100(const Node& node);  // like CountOrPercent, but at most 100%
 
 void AbsolutePath(const Node& path);
 void NoBacksteps(const Node& node);

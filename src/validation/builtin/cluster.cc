@@ -107,7 +107,7 @@ void CoreEvent(const Node& event) {
   CommonEvent(event, event["involvedObject"], event["reportingComponent"], event["message"]);
 }
 
-void EventOfItsOwnGroup(const Node& event) {
+void EventsApiEvent(const Node& event) {
   CommonEvent(event, event["regarding"].Named("involvedObject"), event["reportingController"],
               event["note"].Named("message"));
   if (const Node series = event["series"]; series && !series.IsUnchanged()) {
@@ -126,7 +126,7 @@ void EventOfItsOwnGroup(const Node& event) {
   }
 }
 
-constexpr Rule kEventRows[] = {{"Event", EventOfItsOwnGroup}};
+constexpr Rule kEventRows[] = {{"Event", EventsApiEvent}};
 
 void NodeObject(const Node& node) {
   std::set<std::pair<std::string_view, std::string_view>> seen;

@@ -58,7 +58,7 @@ void SlicePorts(const Node& ports) {
 
 // Drops the errors in a list that an update leaves unchanged, because the API server lets stored
 // addresses stay even if they break a newer rule.
-void KeptAddresses(const Node& list) {
+void AllowUnchangedAddresses(const Node& list) {
   if (list.IsUnchanged()) list.DropErrors();
 }
 
@@ -72,7 +72,7 @@ constexpr Rule kEndpointsRows[] = {
     {"EndpointPort", "protocol", kRequired, "SCTP TCP UDP"},
     {"EndpointPort", "appProtocol", kIfSet, QualifiedName},
     {"EndpointSubset", Subset},
-    {"Endpoints", "subsets", kIfSet, KeptAddresses},
+    {"Endpoints", "subsets", kIfSet, AllowUnchangedAddresses},
 };
 
 constexpr Rule kEndpointSliceRows[] = {
@@ -90,7 +90,7 @@ constexpr Rule kEndpointSliceRows[] = {
     {"EndpointSlice", "addressType", kRequired, "FQDN IPv4 IPv6"},
     {"EndpointSlice", "ports", kIfSet, SlicePorts},
     {"EndpointSlice", "endpoints", kIfSet, MaxItems<1000>},
-    {"EndpointSlice", "endpoints", kIfSet, KeptAddresses},
+    {"EndpointSlice", "endpoints", kIfSet, AllowUnchangedAddresses},
 };
 
 }  // namespace

@@ -65,7 +65,7 @@ void Immutable(const Node& node, std::string_view ignored = {}) {
   node.Report(Reason::kInvalid, node.Count() != 0 && shown.size() > 200 ? "" : shown, kImmutable);
 }
 
-void FrozenData(const Node& object) {
+void ImmutableDataUpdate(const Node& object) {
   if (!object.Old()["immutable"].IsTrue()) return;
   for (const std::string_view field : {"immutable", "data", "binaryData"}) {
     if (!object[field].IsUnchanged())
@@ -98,7 +98,7 @@ bool HasItem(const Node& list, const Node& wanted, std::string_view ignored = {}
 
 // Checks that an update only narrows the Pod's choice of nodes. That is allowed while the Pod has
 // scheduling gates.
-void OnlyNarrows(const Node& spec) {
+void OnlyNarrowsNodeChoice(const Node& spec) {
   const Node selector = spec["nodeSelector"];
   for (const Node& label : Stored(selector).Each()) {
     if (Changed(selector[label.name()]))
@@ -168,7 +168,7 @@ void PodUpdate(const Node& pod) {
       "containers.image initContainers.image spec.activeDeadlineSeconds spec.tolerations "
       "spec.schedulingGates";
   if (pod.Old()["spec"]["schedulingGates"]) {
-    OnlyNarrows(spec);
+    OnlyNarrowsNodeChoice(spec);
     ignored += " spec.nodeSelector affinity.nodeAffinity";
   }
   base::Arena& arena = pod.context().arena;
@@ -340,7 +340,7 @@ constexpr UpdateRule kUpdateRules[] = {
      "nodeName serviceAccount serviceAccountName imagePullSecrets priority priorityClassName "
      "preemptionPolicy overhead ephemeralContainers"},
     {"Service", "", ServiceUpdate},
-    {"ConfigMap Secret", "type", FrozenData},
+    {"ConfigMap Secret", "type", ImmutableDataUpdate},
     {"PersistentVolumeClaim", "", ClaimUpdate,
      "volumeName storageClassName dataSource dataSourceRef"},
     {"PersistentVolume", "", VolumeUpdate},

@@ -8,7 +8,7 @@
 namespace portcullis::validation {
 namespace {
 
-void RunsForever(const Node& spec, std::string_view controller) {
+void LongRunningPodTemplate(const Node& spec, std::string_view controller) {
   const Node pod = spec["template"]["spec"];
   if (pod["restartPolicy"] != "Always") pod["restartPolicy"].NotSupported("Always");
   if (const Node deadline = pod["activeDeadlineSeconds"])
@@ -30,7 +30,7 @@ void Workload(const Node& object) {
   if (selector && selector.IsEmpty())
     selector.Invalid("empty selector is invalid for " +
                      go::ToLower(replicas ? "Deployment" : kind.Text()));
-  RunsForever(spec, replicas ? "ReplicaSet" : kind.Text());
+  LongRunningPodTemplate(spec, replicas ? "ReplicaSet" : kind.Text());
 }
 
 void ReplicationController(const Node& spec) {
@@ -40,7 +40,7 @@ void ReplicationController(const Node& spec) {
                                                "matchLabels", labels.value())),
                     spec["template"]);
   }
-  RunsForever(spec, "ReplicationController");
+  LongRunningPodTemplate(spec, "ReplicationController");
 }
 
 void ProgressDeadline(const Node& spec) {
@@ -67,8 +67,8 @@ void DaemonSetStrategy(const Node& strategy) {
     return strategy["type"].Unnamed().NotSupported("RollingUpdate OnDelete");
   const Node unavailable = strategy["rollingUpdate"]["maxUnavailable"];
   const Node surge = strategy["rollingUpdate"]["maxSurge"];
-  CountOrShare(unavailable);
-  CountOrShare(surge);
+  CountOrPercentUpTo100(unavailable);
+  CountOrPercentUpTo100(surge);
   const bool surges = NumberOrPercent(surge) != 0;
   if (surges != (NumberOrPercent(unavailable) != 0)) return;
   if (surges) return surge.Invalid("may not be set when maxUnavailable is non-zero");
@@ -158,7 +158,7 @@ constexpr Rule kWorkloadRows[] = {
     {"DeploymentStrategy", DeploymentStrategy},
     {"RollingUpdateDeployment", "maxSurge", kIfSet, CountOrPercent},
     {"RollingUpdateDeployment RollingUpdateStatefulSetStrategy", "maxUnavailable", kIfSet,
-     CountOrShare},
+     CountOrPercentUpTo100},
     {"ReplicaSetSpec StatefulSetSpec", "replicas minReadySeconds", kIfSet, NonNegative},
     {"DaemonSetSpec", "minReadySeconds revisionHistoryLimit", kIfSet, NonNegative},
     {"DaemonSetUpdateStrategy", DaemonSetStrategy},
@@ -182,7 +182,7 @@ constexpr Rule kControllerRows[] = {
 };
 
 constexpr Rule kDisruptionRows[] = {
-    {"PodDisruptionBudgetSpec", "minAvailable maxUnavailable", kIfSet, CountOrShare},
+    {"PodDisruptionBudgetSpec", "minAvailable maxUnavailable", kIfSet, CountOrPercentUpTo100},
     {"PodDisruptionBudgetSpec", "selector", kIfSet, Selector},
     {"PodDisruptionBudgetSpec", "unhealthyPodEvictionPolicy", kIfSet,
      "AlwaysAllow IfHealthyBudget"},

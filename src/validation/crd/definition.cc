@@ -13,7 +13,7 @@
 namespace portcullis::validation {
 namespace {
 
-void ResourceWord(const Node& name) {
+void CrdDns1035Name(const Node& name) {
   const schema::Messages messages = schema::ValidateDns1035Label(name.Text());
   if (!messages.empty()) name.Invalid(base::Join(messages, ","));
 }
@@ -26,11 +26,11 @@ void DefinedNames(const Node& names) {
     } else if (field == "kind" || field == "listKind") {
       KindName(name);
     } else {
-      ResourceWord(name);
+      CrdDns1035Name(name);
     }
   }
   for (const std::string_view list : {"shortNames", "categories"}) {
-    for (const Node& name : names[list].Each()) ResourceWord(name);
+    for (const Node& name : names[list].Each()) CrdDns1035Name(name);
   }
   if (!names["kind"].IsEmpty() && names["listKind"] == names["kind"].Text())
     names["listKind"].Invalid("kind and listKind may not be the same");
@@ -186,11 +186,11 @@ void DefinedVersions(const Node& versions) {
   for (const Node& version : versions.Each()) {
     names.insert(version["name"].Text());
     stored += version["storage"].IsTrue() ? 1 : 0;
-    ResourceWord(version["name"]);
+    CrdDns1035Name(version["name"]);
     DeprecationWarning(version);
   }
   const Node first = versions.Unnamed().Item(0).Unnamed()["name"].Named("version");
-  if (!first.IsEmpty()) ResourceWord(first);
+  if (!first.IsEmpty()) CrdDns1035Name(first);
   // These two errors omit the value. The API server prints all versions with their whole schemas
   // here.
   if (names.size() != versions.Count())

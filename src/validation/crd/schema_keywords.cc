@@ -135,7 +135,7 @@ class KeywordCheck {
     constexpr int kDeepest = 200;
     if (!schema.value().is_map()) return;
     if (place.depth > kDeepest) {
-      is_readable_ = false;
+      can_check_structure_ = false;
       return schema.Forbidden("the schema is nested too deeply");
     }
     Unsupported(schema);
@@ -168,8 +168,8 @@ class KeywordCheck {
 
   // Returns false if the schema has unsupported keywords, such as `$ref`, that make it pointless to
   // check its structure.
-  bool is_readable() const { return is_readable_; }
-  bool has_dialect() const { return has_dialect_; }
+  bool can_check_structure() const { return can_check_structure_; }
+  bool has_schema_keyword() const { return has_schema_keyword_; }
 
  private:
   void Unsupported(const Node& schema) {
@@ -182,27 +182,27 @@ class KeywordCheck {
          {"id", "additionalItems", "patternProperties", "definitions", "dependencies", "$ref"}) {
       if (doc::Member(schema.value(), keyword) == nullptr) continue;
       schema[keyword].Forbidden(Cat(keyword, " is not supported"));
-      is_readable_ = false;
+      can_check_structure_ = false;
     }
     if (const Node items = schema["items"]; items.value().is_list()) {
       items.Forbidden("items must be a schema object and not an array");
-      is_readable_ = false;
+      can_check_structure_ = false;
     }
     if (const Node preserves = schema[kPreserves]; preserves.IsFalse()) {
       preserves.Invalid("must be true or undefined");
-      is_readable_ = false;
+      can_check_structure_ = false;
     }
     if (schema["$schema"]) {
-      has_dialect_ = true;
-      is_readable_ = false;
+      has_schema_keyword_ = true;
+      can_check_structure_ = false;
     }
     if (const Node unique = schema["uniqueItems"])
       unique.Forbidden(
           "uniqueItems cannot be set to true since the runtime complexity becomes quadratic");
   }
 
-  bool is_readable_ = true;
-  bool has_dialect_ = false;  // true if the keyword `$schema` was found
+  bool can_check_structure_ = true;
+  bool has_schema_keyword_ = false;  // true if the keyword `$schema` was found
 };
 
 // Returns true for `anyOf: [{type: integer}, {type: string}]`. This is the only case in which a
@@ -379,9 +379,9 @@ void ValidateSchema(const Node& schema, bool has_status, bool unchanged) {
   if (schema["nullable"]) schema["nullable"].Forbidden("nullable cannot be true at the root");
   KeywordCheck keywords;
   keywords.Visit(schema, {});
-  if (keywords.has_dialect() && !schema.HasErrors())
+  if (keywords.has_schema_keyword() && !schema.HasErrors())
     schema.With("").Invalid("OpenAPIV3Schema 'schema' is not supported");
-  if (!keywords.is_readable()) return;
+  if (!keywords.can_check_structure()) return;
   // Defaults are checked only if the structure is valid, and CEL rules only if the defaults are
   // valid too.
   const auto& errors = schema.context().errors;

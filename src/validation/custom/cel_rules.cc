@@ -84,7 +84,8 @@ doc::Value TypedString(const doc::Value& value, std::string_view format, base::A
 // Converts a value into the form that CEL rules see. Strings with a format become CEL types,
 // property names are escaped, and null properties are removed. Lists of type set or map are marked
 // to compare without regard to order.
-doc::Value Typed(const doc::Value& value, const schema::Schema* schema, base::Arena& arena) {
+doc::Value ToCelRuleValue(const doc::Value& value, const schema::Schema* schema,
+                          base::Arena& arena) {
   using schema::NodeKind;
   if (schema == nullptr) return value;
   if (value.is_string()) return TypedString(value, schema->format, arena);
@@ -100,7 +101,8 @@ doc::Value Typed(const doc::Value& value, const schema::Schema* schema, base::Ar
   }
   if (value.is_list()) {
     doc::ListBuilder items;
-    for (const doc::Value& item : value.as_list()) items.Add(Typed(item, schema->element, arena));
+    for (const doc::Value& item : value.as_list())
+      items.Add(ToCelRuleValue(item, schema->element, arena));
     return items.Build(arena).WithFlags(
         schema->atomic() || schema->kind != NodeKind::kList ? 0 : cel::kUnorderedList);
   }
@@ -110,7 +112,7 @@ doc::Value Typed(const doc::Value& value, const schema::Schema* schema, base::Ar
     const std::string_view name = entry.key.as_string();
     const bool property = schema->kind != NodeKind::kMap;
     if (property && entry.value.is_null()) continue;
-    const doc::Value typed = Typed(entry.value, schema->Child(name), arena);
+    const doc::Value typed = ToCelRuleValue(entry.value, schema->Child(name), arena);
     fields.Set(name, typed);
     if (const std::string escaped = property ? cel::EscapeProperty(name) : "";
         !escaped.empty() && escaped != name)
@@ -121,7 +123,7 @@ doc::Value Typed(const doc::Value& value, const schema::Schema* schema, base::Ar
 
 // Returns the node at which a failed rule is reported, by following the rule's fieldPath, such as
 // `.spec.labels['a.b']`.
-Node Blamed(Node node, const schema::Schema* schema, std::string_view field_path) {
+Node NodeAtFieldPath(Node node, const schema::Schema* schema, std::string_view field_path) {
   const auto path = doc::ParsePath(field_path.substr(field_path.starts_with('.') ? 1 : 0));
   if (!path.ok()) return node;
   for (const doc::PathStep& step : *path) {
@@ -139,7 +141,7 @@ std::string_view RuleTitle(const Node& rule) {
 
 void ReportRule(const Node& node, const schema::Schema& schema, const Node& rule,
                 const std::string& message) {
-  const Node blamed = Blamed(node, &schema, rule["fieldPath"].Text());
+  const Node blamed = NodeAtFieldPath(node, &schema, rule["fieldPath"].Text());
   const std::string shown = node.value().is_map() || node.value().is_list() ? "" : node.Shown();
   if (rule["reason"] == "FieldValueForbidden") return blamed.Forbidden(message);
   if (rule["reason"] == "FieldValueRequired") return blamed.Required(message);
@@ -206,8 +208,8 @@ void CelRules::Check(const Node& node, const schema::Schema& schema, const doc::
                      bool unchanged) {
   if (!node || stopped_ || RulesOf(schema).empty()) return;
   base::Arena& arena = node.context().arena;
-  const doc::Value self = Typed(node.value(), &schema, arena);
-  const doc::Value old_self = Typed(old, &schema, arena);
+  const doc::Value self = ToCelRuleValue(node.value(), &schema, arena);
+  const doc::Value old_self = ToCelRuleValue(old, &schema, arena);
   const doc::Value maybe_old =
       old.is_null() ? doc::Value::OptionalNone() : doc::Value::OptionalOf(&old_self);
   const Node typed = node.With(DeclaredType(schema));

@@ -26,12 +26,12 @@ bool IsWhole(double number) {
          std::abs(number - std::round(number)) <= 1e-9 * std::abs(number);
 }
 
-void Should(const Node& node, const std::string& what) {
+void ReportKeywordViolation(const Node& node, const std::string& what) {
   node.Invalid(Cat(node.FieldPath(), " in body should ", what));
 }
 
 // Reports an error with an empty field path, as the API server does for some errors.
-void Unattributed(const Node& node, const std::string& detail) {
+void ReportWithoutField(const Node& node, const std::string& detail) {
   auto& errors = node.context().errors;
   const std::size_t before = errors.size();
   node.With("").Invalid(detail);
@@ -65,9 +65,9 @@ void NumberRange(const Node& node, std::string_view type, std::string_view forma
                 (number == std::trunc(number) && number >= -bound && number < bound)
           : format != "float" || std::abs(number) <= std::numeric_limits<float>::max();
   if (!fits)
-    Unattributed(node, Cat("Checked value must be of type ", type,
-                           format.empty() ? " (default format)" : " with format ", format, " in ",
-                           node.FieldPath()));
+    ReportWithoutField(node, Cat("Checked value must be of type ", type,
+                                 format.empty() ? " (default format)" : " with format ", format,
+                                 " in ", node.FieldPath()));
 }
 
 void TypeAndFormat(const Node& node, std::string_view type, std::string_view declared_format) {
@@ -93,14 +93,15 @@ void StringKeywords(const Node& node, const Node& keywords) {
   if (const Node most = keywords["maxLength"]; most && length > most.Int())
     return node.TooLong(static_cast<std::size_t>(most.Int()));
   if (const std::int64_t least = keywords["minLength"].Int(); length < least)
-    return Should(node, Cat("be at least ", least, " chars long"));
+    return ReportKeywordViolation(node, Cat("be at least ", least, " chars long"));
   const std::string_view pattern = keywords["pattern"].Text();
   if (pattern.empty()) return;
   const auto& regex = go::Cached(pattern);
   if (!regex.ok())
-    return Should(
+    return ReportKeywordViolation(
         node, Cat("match '", pattern, ", but pattern is invalid: ", regex.error().message, "'"));
-  if (!(*regex)->PartialMatch(node.Text())) Should(node, Cat("match '", pattern, "'"));
+  if (!(*regex)->PartialMatch(node.Text()))
+    ReportKeywordViolation(node, Cat("match '", pattern, "'"));
 }
 
 void NumberKeywords(const Node& node, const Node& keywords) {
@@ -119,8 +120,8 @@ void NumberKeywords(const Node& node, const Node& keywords) {
     const bool exclusive = keywords[side < 0 ? "exclusiveMinimum" : "exclusiveMaximum"].IsTrue();
     const int order = doc::CompareNumbers(node.value(), bound.value());
     if (order == side || (order == 0 && exclusive))
-      Should(node, Cat(side < 0 ? "be greater than " : "be less than ",
-                       exclusive ? "" : "or equal to ", bound.Shown()));
+      ReportKeywordViolation(node, Cat(side < 0 ? "be greater than " : "be less than ",
+                                       exclusive ? "" : "or equal to ", bound.Shown()));
   }
   const Node factor = operand("multipleOf");
   if (!factor) return;
@@ -131,13 +132,14 @@ void NumberKeywords(const Node& node, const Node& keywords) {
   const bool divides = node.value().is_int() && factor.value().is_int()
                            ? node.Int() % factor.Int() == 0
                            : IsWhole(AsDouble(node.value()) / AsDouble(factor.value()));
-  if (!divides) Should(node, "be a multiple of " + factor.Shown());
+  if (!divides) ReportKeywordViolation(node, "be a multiple of " + factor.Shown());
 }
 
 void SizeKeywords(const Node& node, const Node& least, const Node& most, std::string_view unit) {
   const auto size = static_cast<std::int64_t>(node.Count());
   if (size < least.Int())
-    Should(node.With(doc::Value::Int(size)), Cat("have at least ", least.Int(), " ", unit));
+    ReportKeywordViolation(node.With(doc::Value::Int(size)),
+                           Cat("have at least ", least.Int(), " ", unit));
   if (most && size > most.Int()) node.TooMany(static_cast<std::size_t>(most.Int()));
 }
 
@@ -192,7 +194,7 @@ Alternatives TryEach(const Node& node, std::span<const doc::Value> schemas) {
 void Junctors(const Node& node, const doc::Value& keywords) {
   auto& errors = node.context().errors;
   const auto must = [&](const auto&... words) {
-    Unattributed(node, Cat(go::GoQuote(node.FieldPath()), " must ", words...));
+    ReportWithoutField(node, Cat(go::GoQuote(node.FieldPath()), " must ", words...));
   };
   for (const std::string_view junctor : {"anyOf", "oneOf"}) {
     const auto schemas = doc::Items(keywords, junctor);
