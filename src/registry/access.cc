@@ -41,10 +41,9 @@ bool IsDefinite(int status) { return status / 100 == 4 && !net::IsWorthRepeating
 
 base::Error StatusError(const std::string& request, const net::HttpResponse& response) {
   const int status = response.status;
-  return {!IsDefinite(status) && !IsUnsupported(response) ? base::ErrorCode::kIo
-          : status == 404                                 ? base::ErrorCode::kNotFound
-                                                          : base::ErrorCode::kForbidden,
-          request + ": " + DescribeFailure(status, response.body)};
+  const std::string message = request + ": " + DescribeFailure(status, response.body);
+  if (!IsDefinite(status) && !IsUnsupported(response)) return {base::ErrorCode::kIo, message};
+  return {status == 404 ? base::ErrorCode::kNotFound : base::ErrorCode::kForbidden, message};
 }
 
 std::string BasicAuthorization(const Login& login) {

@@ -164,9 +164,11 @@ base::Result<TrustedRoots::Root> TrustedRoots::Update(Mirror& mirror, net::TaskB
     mirror.problem = {base::ErrorCode::kIo, mirror.guard.origin + " did not respond in time"};
     lock.unlock();
     auto target = Download(mirror, budget);
-    const base::Result<Root> root = !target.ok()  ? target.error()
-                                    : target->pem ? signature::TrustedRootFromPem(*target->pem)
-                                                  : FromText(target->content);
+    const base::Result<Root> root = [&]() -> base::Result<Root> {
+      if (!target.ok()) return target.error();
+      if (target->pem) return signature::TrustedRootFromPem(*target->pem);
+      return FromText(target->content);
+    }();
     lock.lock();
     if (root.ok()) {
       mirror.root = *root;

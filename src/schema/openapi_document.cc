@@ -149,9 +149,13 @@ class OpenApiReader {
                is_patched && !key.empty()) {
       keys.push_back(key);
     }
-    node.list_type = !keys.empty()                 ? ListType::kMap
-                     : type == "set" || is_patched ? ListType::kSet
-                                                   : ListType::kAtomic;
+    if (!keys.empty()) {
+      node.list_type = ListType::kMap;
+    } else if (type == "set" || is_patched) {
+      node.list_type = ListType::kSet;
+    } else {
+      node.list_type = ListType::kAtomic;
+    }
     for (std::string_view& key : keys) key = arena_.CopyString(key);
     node.key_data = Stored(keys, node.key_count);
   }

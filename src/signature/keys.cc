@@ -127,7 +127,9 @@ base::Result<std::vector<Key>> KeysFromPem(std::string_view pem) {
 
 const EVP_MD* DefaultHash(const EVP_PKEY* key) {
   const int bits = EVP_PKEY_get_base_id(key) == EVP_PKEY_EC ? EVP_PKEY_get_bits(key) : 0;
-  return bits == 521 ? EVP_sha512() : bits == 384 ? EVP_sha384() : EVP_sha256();
+  if (bits == 521) return EVP_sha512();
+  if (bits == 384) return EVP_sha384();
+  return EVP_sha256();
 }
 
 bool SignsMessage(EVP_PKEY* key, const EVP_MD* hash, std::string_view message,

@@ -171,10 +171,9 @@ void ProfileAgrees(const Node& profile, const Node& annotation, std::string_view
   const Node type = profile["type"];
   if (!annotation || !IsOneOf(type.Text(), "Localhost RuntimeDefault Unconfined")) return;
   const std::string_view text = annotation.Text();
-  const bool same =
-      type == "Localhost"
-          ? text.starts_with(kLocalProfile)
-          : IsOneOf(text, type == "Unconfined" ? "unconfined" : "runtime/default docker/default");
+  const bool same = (type == "Localhost" && text.starts_with(kLocalProfile)) ||
+                    (type == "Unconfined" && text == "unconfined") ||
+                    (type == "RuntimeDefault" && IsOneOf(text, "runtime/default docker/default"));
   if (!same) return type.Forbidden(Cat(module, " type in annotation and field must match"));
   const Node name = profile["localhostProfile"];
   if (type == "Localhost" && name != text.substr(kLocalProfile.size()))
