@@ -18,9 +18,9 @@ std::size_t HistoryKey(const IntendedWrite& write) {
 // retry.
 std::chrono::seconds PauseAfter(WriteType type, unsigned undone) {
   const int doublings = static_cast<int>(std::min(undone - kUndoneBeforePause, 6U));
-  const bool insists = type == WriteType::kGenerated || type == WriteType::kWebhooks;
-  return std::chrono::seconds(insists ? std::min(1 << doublings, 30)
-                                      : std::min(60 << doublings, 3600));
+  const bool protects_cluster = type == WriteType::kGenerated || type == WriteType::kWebhooks;
+  return std::chrono::seconds(protects_cluster ? std::min(1 << doublings, 30)
+                                               : std::min(60 << doublings, 3600));
 }
 
 }  // namespace

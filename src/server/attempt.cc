@@ -123,7 +123,7 @@ void Attempt::Comment(const match::AdmissionRequest& request, const engine::Opti
   if (const auto* endpoint = in_.endpoint.kyverno();
       endpoint != nullptr && endpoint->is_detailed() && in_.state.permissions)
     webhooks::AddWarnings(EditWarnings(request.old_object, request.object), answer, in_.arena);
-  if (!in_.records()) NameLimits(answer);
+  if (!in_.records()) ReportLimits(answer);
   if (answer.allowed) return CheckTtl(request, answer);
   // Naming the denied fields takes a second evaluation, for which the heavy tier has no memory to
   // spare.
@@ -133,8 +133,8 @@ void Attempt::Comment(const match::AdmissionRequest& request, const engine::Opti
 
 // Tells the client which limits its object has hit. A retry would hit them again, so they are
 // reported as errors of the affected policies, not as HTTP errors.
-void Attempt::NameLimits(engine::Answer& answer) {
-  has_named_limits_ = true;
+void Attempt::ReportLimits(engine::Answer& answer) {
+  has_reported_limits_ = true;
   const auto enforces = [this](const policy::PolicyInfo& policy) {
     const PolicyTraits* traits = in_.generation.routing->Find(policy);
     return traits != nullptr && traits->enforces;
@@ -159,7 +159,7 @@ void Attempt::NameLimits(engine::Answer& answer) {
         " MiB, and asked for more; raise the server's memory limit, or let the policy copy less");
   }
   for (const Review::Undecided& item : in_.review.undecided) {
-    if (!HasAnsweredFor(item) || !enforces(*item.policy)) continue;
+    if (!ResponseExplains(item) || !enforces(*item.policy)) continue;
     std::string text = name_of(*item.policy) + " could not be evaluated: " + item.why;
     const bool is_ignored = (item.policy->fails_open && !item.denies) || in_.state.ignores_failures;
     if (!answer.allowed || is_ignored) {
@@ -257,7 +257,7 @@ bool Attempt::Includes(const policy::PolicyInfo& policy) {
   }
   // The request could not get a worker for its low-priority policies. They are skipped, because
   // waiting again would use up the time of the other policies.
-  if (review.has_evicted_guests && !review.is_low_priority &&
+  if (review.has_used_up_guest_cpu && !review.is_low_priority &&
       IsLowPriority(policy, in_.generation.routing->Find(policy))) {
     review.undecided.push_back({&policy, kWorkersAreBusy, telemetry::Refusal::kOverload});
     return false;

@@ -58,8 +58,8 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
   const PolicyMeter& meter() const { return meter_; }
   // Returns true if the response already explains, in a denial or a warning, why the policy of
   // `item` was left out.
-  bool HasAnsweredFor(const Review::Undecided& item) const {
-    return has_named_limits_ && (item.denies || item.reason == telemetry::Refusal::kTooLarge);
+  bool ResponseExplains(const Review::Undecided& item) const {
+    return has_reported_limits_ && (item.denies || item.reason == telemetry::Refusal::kTooLarge);
   }
   bool needs_conversion() const { return routed_ && routed_->NeedsConversion(); }
   bool is_waiting() const { return session_ && session_->is_waiting(); }
@@ -79,7 +79,7 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
                         engine::Answer& answer);
   void CheckLabels(const match::AdmissionRequest& request, bool namespaced,
                    engine::Answer& answer) const;
-  void NameLimits(engine::Answer& answer);
+  void ReportLimits(engine::Answer& answer);
   void CheckTtl(const match::AdmissionRequest& request, engine::Answer& answer);
   bool Includes(const policy::PolicyInfo& policy) override;
   void Start(const policy::PolicyInfo& policy) override;
@@ -97,7 +97,7 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
   std::optional<RoutedPolicies> routed_;
   bool skips_tenants_ = false;  // namespaced policies must not mutate this object
   bool is_late_ = false;        // If true, the remaining time is reserved for enforcing policies.
-  bool has_named_limits_ = false;
+  bool has_reported_limits_ = false;
   const policy::PolicyInfo* timed_ = nullptr;
   // When the current policy began. Each Start() directly follows a Stop(), so the end time of one
   // policy is reused as the start time of the next.

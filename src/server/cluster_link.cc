@@ -61,7 +61,7 @@ void ClusterLink::StartControllers(const ServerOptions& options, ServerState& st
     status_.emplace(
         *manager_, state.log, std::bind_front(&ClusterWatch::Find, &watch_),
         options.controllers.reports, options.tuning.controllers_account,
-        [this, &state] { return InstalledOf(*state.permissions, *Follow()); },
+        [this, &state] { return InstalledOf(*state.permissions, *UpdateGeneration()); },
         &state.other_writers);
   }
   state.own_accounts = "system:serviceaccount:" + service.service_namespace + ":";
@@ -109,14 +109,15 @@ std::shared_ptr<const controllers::LoadedState> ClusterLink::Loaded() const {
   return generation == nullptr ? nullptr : generation->for_controllers;
 }
 
-const Generation* ClusterLink::Follow() {
-  const auto before = std::exchange(followed_, publisher_.current());
-  if (before == followed_) return followed_.get();
-  const bool has_new_grants = grants_.HaveChanged(*followed_->cache);
-  if (before != nullptr && (has_new_grants || before->cache->allowed != followed_->cache->allowed ||
-                            before->unreadable != followed_->unreadable))
+const Generation* ClusterLink::UpdateGeneration() {
+  const auto before = std::exchange(generation_, publisher_.current());
+  if (before == generation_) return generation_.get();
+  const bool has_new_grants = grants_.HaveChanged(*generation_->cache);
+  if (before != nullptr &&
+      (has_new_grants || before->cache->allowed != generation_->cache->allowed ||
+       before->unreadable != generation_->unreadable))
     status_->OnInstallationChanged();
-  return followed_.get();
+  return generation_.get();
 }
 
 void ClusterLink::OnEntryRefreshed(const std::string& name) {
@@ -131,7 +132,7 @@ void ClusterLink::OnEntryRefreshed(const std::string& name) {
 void ClusterLink::OnLoaded() {
   entries_.OnLoaded();
   if (!manager_) return;
-  if (status_) Follow();
+  if (status_) UpdateGeneration();
   manager_->OnProgress();
   registration_->Update();
 }

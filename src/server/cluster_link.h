@@ -44,7 +44,7 @@ class ClusterLink {
   std::shared_ptr<const controllers::LoadedState> Loaded() const;
   // Returns the current generation of policies. It also notifies `status_` if the permissions or
   // the allowed lookups differ from those of the previous generation.
-  const Generation* Follow();
+  const Generation* UpdateGeneration();
   void OnEntryRefreshed(const std::string& name);
 
   kube::ApiClient client_;
@@ -54,7 +54,7 @@ class ClusterLink {
   const Publisher& publisher_;
   EntryPoller entries_;
   // The remaining fields are used only with --register.
-  std::shared_ptr<const Generation> followed_;
+  std::shared_ptr<const Generation> generation_;
   lookup::OwnGrants grants_;
   std::optional<controllers::Manager> manager_;
   std::optional<controllers::StatusController> status_;

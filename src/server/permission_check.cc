@@ -141,7 +141,7 @@ void CheckPermissions(const doc::Value& policy, const PermissionSettings& settin
   warnings.merge(needs.warnings);
   warnings.insert(others.begin(), others.end());
   if (!settings.enabled.native_policies && controllers::AsksForNativePolicy(policy))
-    warnings.insert(controllers::LeftInForce(policy));
+    warnings.insert(controllers::StaleNativePolicyWarning(policy));
   base::Arena& arena = session.arena();
   webhooks::AddWarnings({warnings.begin(), warnings.end()}, answer, arena);
   if (gaps.refusal.empty()) return webhooks::AddWarnings(gaps.remedies, answer, arena);

@@ -84,7 +84,7 @@ bool PolicyMeter::Allows(std::uint64_t units) {
        std::chrono::steady_clock::now() < deadline_)) {
     return true;
   }
-  if (!fits || review_.tier == Tier::kHeavy) Blame();
+  if (!fits || review_.tier == Tier::kHeavy) MarkAsCostliest();
   RefuseAsLate();
   return false;
 }
@@ -99,7 +99,7 @@ bool PolicyMeter::AllowsMore(std::uint64_t units) {
   // left for the other policies.
   if (overrun_ == Overrun::kNone && review_.tier == Tier::kHeavy && counted_work_ > kLongCall &&
       now >= deadline_ + share_ * 3 / 4) {
-    Blame();
+    MarkAsCostliest();
     RefuseAsLate();
   }
   return overrun_ == Overrun::kNone;
@@ -109,12 +109,12 @@ bool PolicyMeter::AllowsSearch(std::uint64_t bytes, std::uint64_t instructions) 
   if (overrun_ != Overrun::kNone) return false;
   why_ = policy::WhySearchIsTooLong(*policy_, bytes, instructions);
   if (why_.empty()) return Allows(bytes * instructions);
-  Blame();
+  MarkAsCostliest();
   overrun_ = Overrun::kSearch;
   return false;
 }
 
-void PolicyMeter::Blame() {
+void PolicyMeter::MarkAsCostliest() {
   costliest_ = policy_;
   highest_cost_ = std::numeric_limits<std::uint64_t>::max();
 }
@@ -122,7 +122,7 @@ void PolicyMeter::Blame() {
 void PolicyMeter::RefuseAsLate() {
   overrun_ = review_.tier == Tier::kHeavy && !is_guest_ ? Overrun::kDeadline : Overrun::kTime;
   if (overrun_ != Overrun::kDeadline) return;
-  had_to_finish_ = freed_bytes > arena_.Room(std::numeric_limits<std::size_t>::max());
+  denies_despite_ignore_ = freed_bytes > arena_.Room(std::numeric_limits<std::size_t>::max());
   const auto in_words = [](std::chrono::nanoseconds time) {
     const auto count = std::chrono::duration_cast<std::chrono::milliseconds>(time).count();
     return std::to_string(std::max<std::int64_t>(count, 0)) + " ms";

@@ -70,7 +70,7 @@ class PolicyMeter final : private base::WorkMeter {
   const std::string& why() const { return why_; }
   // After kDeadline, returns true if the request must be denied even with failurePolicy Ignore (see
   // base::CountFreed).
-  bool had_to_finish() const { return had_to_finish_; }
+  bool denies_despite_ignore() const { return denies_despite_ignore_; }
   // Returns the policies that were stopped because they exceeded their own memory budget.
   const std::vector<Consumer>& over_budget() const { return over_budget_; }
   std::uint64_t guest_cpu() const { return cpu_of_earlier_guests_; }
@@ -81,7 +81,7 @@ class PolicyMeter final : private base::WorkMeter {
   bool AllowsSearch(std::uint64_t bytes, std::uint64_t instructions) override;
   void CheckCpuTime(Time now);
   // Marks the current policy as the costliest, because it has no time left on this thread.
-  void Blame();
+  void MarkAsCostliest();
   void RefuseAsLate();
   bool has_refused() const override { return overrun_ != Overrun::kNone; }
   TierBudget TimeBudget() const { return is_guest_ ? budgets_.Of(Tier::kMedium) : tier_; }
@@ -103,7 +103,7 @@ class PolicyMeter final : private base::WorkMeter {
   std::vector<Consumer> consumers_;
   std::vector<Consumer> over_budget_;
   std::string why_;
-  bool had_to_finish_ = false;
+  bool denies_despite_ignore_ = false;
 
   // The remaining fields describe the current policy.
   const policy::PolicyInfo* policy_ = nullptr;

@@ -44,9 +44,9 @@ void AddClaimableGrants(const doc::Value& policy, const schema::TypeTable& types
 // the policy's terms for self-service.
 std::vector<std::string> BrokenTerms(const doc::Value& exception, policy::ExceptionUse use,
                                      const Generation& generation) {
-  policy::FieldErrors told_by_loader;
+  policy::FieldErrors already_reported;
   const model::Exception decoded = model::DecodeException(exception);
-  const auto scope = policy::kyverno::LoadScope(exception, use, told_by_loader);
+  const auto scope = policy::kyverno::LoadScope(exception, use, already_reported);
   const std::int64_t now = generation.snapshot->providers.clock->NowNanoseconds();
   base::Arena arena;
   std::vector<std::string> out;

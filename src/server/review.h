@@ -58,7 +58,7 @@ struct Review {
   std::uint64_t guest_cpu = 0;
   // True once low-priority policies have used up their time on the other policies' heavy workers.
   // From then on, they run only on the low-priority workers.
-  bool has_evicted_guests = false;
+  bool has_used_up_guest_cpu = false;
   std::vector<Undecided> undecided;
   // Policies that have already passed, and are left out of the next evaluation to save memory.
   std::vector<const policy::PolicyInfo*> passed;

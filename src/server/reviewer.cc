@@ -249,7 +249,7 @@ Reviewer::Step Reviewer::Evaluate(const Attempt::Inputs& inputs,
     }
     const bool needs_time = meter.overrun() == PolicyMeter::Overrun::kTime;
     if (needs_time || (is_overrun && review.tier != Tier::kHeavy)) {
-      if (review.tier == Tier::kHeavy) review.has_evicted_guests = true;
+      if (review.tier == Tier::kHeavy) review.has_used_up_guest_cpu = true;
       review.tier = needs_time && review.tier == Tier::kLoop ? Tier::kMedium : Tier::kHeavy;
       review.costliest = meter.costliest();
       review.is_low_priority =
@@ -259,7 +259,7 @@ Reviewer::Step Reviewer::Evaluate(const Attempt::Inputs& inputs,
     }
     if (meter.overrun() == PolicyMeter::Overrun::kDeadline) {
       review.undecided.push_back(
-          {meter.costliest(), meter.why(), Refusal::kOverload, meter.had_to_finish()});
+          {meter.costliest(), meter.why(), Refusal::kOverload, meter.denies_despite_ignore()});
       continue;
     }
     if (AddUndecided(attempt.unanswered(), reply.answer, review) ||
@@ -312,7 +312,7 @@ transport::HttpAnswer Reviewer::Conclude(const Attempt::Inputs& inputs, const At
   };
   for (const Review::Undecided& item : inputs.review.undecided) {
     const std::string_view why = ReportUndecided(*item.policy, item.why, reply, traceparent);
-    if (enforces(*item.policy) && !attempt.HasAnsweredFor(item) &&
+    if (enforces(*item.policy) && !attempt.ResponseExplains(item) &&
         lookup::WithholdsVerdict(*item.policy, reply.answer,
                                  caller_fails_closed || state_.ignores_failures))
       return NoVerdict(item.reason, why);

@@ -38,8 +38,8 @@ Routing::Routing(world::Builder& builder, const std::shared_ptr<const engine::Sn
     traits.enforces = need.can_deny || need.changes;
     traits.uses_roles = need.policy->type->family == policy::Family::kKyvernoClassic &&
                         (need.policy->reads.roles || need.policy->exception_reads.roles);
-    std::vector<policy::LoadReport::Note> told_by_loader;
-    traits.self_service = policy::kyverno::SelfService::Load(need.document, told_by_loader);
+    std::vector<policy::LoadReport::Note> already_reported;
+    traits.self_service = policy::kyverno::SelfService::Load(need.document, already_reported);
   }
   protections_ = webhooks::Protections(needs);
   if (!target) return;
@@ -103,7 +103,7 @@ void Routing::Translate(std::vector<webhooks::PolicyNeed>& needs,
     controllers::NativeForm& form = native_[place];
     if (!is_enabled) {
       form.problem = "the native-policies controller is not enabled; " +
-                     controllers::LeftInForce(need.document);
+                     controllers::StaleNativePolicyWarning(need.document);
       continue;
     }
     if (translated == kMaxTranslated) {

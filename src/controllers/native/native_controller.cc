@@ -95,7 +95,7 @@ void NativeController::OnLoaded(std::shared_ptr<const LoadedState> loaded) {
     if (source.wanted[0].empty()) continue;
     base::Arena arena;
     for (const std::size_t part : {0U, 1U})
-      source.essences[part] = NativeEssence(*json::Parse(source.wanted[part], arena));
+      source.fingerprints[part] = NativeFingerprint(*json::Parse(source.wanted[part], arena));
     queue_.Hurry(path);
   }
   Refresh();
@@ -137,7 +137,7 @@ std::string NativeController::Unavailable(const Source& source) {
 bool NativeController::IsEnforced(const Source& source) {
   for (const std::size_t part : {0U, 1U}) {
     const Stored* found = Find(source, part);
-    if (found == nullptr || found->stored.essence != source.essences[part]) return false;
+    if (found == nullptr || found->stored.fingerprint != source.fingerprints[part]) return false;
     if (const std::uint64_t due = found->stored.since + kHandOverMilliseconds; Now() < due) {
       refresh_.StartWithin(due - Now());
       return false;
@@ -192,7 +192,7 @@ void NativeController::Reconcile(const std::string& path, const WorkQueue::Done&
   // The binding is written last, so that it never activates a native policy of another owner.
   for (const std::size_t part : {0U, 1U}) {
     const Stored* found = Find(source, part);
-    if (found == nullptr || found->stored.essence != source.essences[part])
+    if (found == nullptr || found->stored.fingerprint != source.fingerprints[part])
       return Write(path, part, done);
   }
   if (!std::exchange(source.refusal, {}).empty()) refresh_.StartWithin(0);
@@ -229,7 +229,7 @@ void NativeController::OnWritten(const std::string& path, std::size_t part,
   refresh_.StartWithin(0);
   if (answer.ok()) {
     // The watch will deliver this write to the cache, and that event queues the next step.
-    if (NativeEssence(answer.object) != source.essences[part])
+    if (NativeFingerprint(answer.object) != source.fingerprints[part])
       source.refusal = "the API server stored " + source.names[part] + " with different content";
     done({});
     return queue_.Add(path, kRetryRefusedMilliseconds);

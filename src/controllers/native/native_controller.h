@@ -50,7 +50,7 @@ class NativeController {
     bool mutating = false;
     std::array<std::string, 2> names;
     std::array<std::string, 2> wanted;  // a copy of NativeForm::objects
-    std::array<std::string, 2> essences;
+    std::array<std::string, 2> fingerprints;
     // The resourceVersions that the native objects had when the policy was last queued.
     std::array<std::string, 2> versions;
     std::string refusal;  // why the API server rejected `wanted`

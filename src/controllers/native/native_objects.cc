@@ -53,7 +53,7 @@ Value PolicyOwner(const Value& object) {
 
 }  // namespace
 
-std::string NativeEssence(const Value& object) {
+std::string NativeFingerprint(const Value& object) {
   base::Arena arena;
   return std::string(PolicyOwner(object).StringAt("uid")) +
          json::ToString(WithoutDefaults(doc::MapAt(object, "spec"), arena), {.sort_keys = true});
@@ -97,11 +97,11 @@ void NativeObjects::Discover() {
 void NativeObjects::Watch(const kube::ApiDiscovery& discovery) {
   const auto keep = [this](const Value& object, const NativeObject* previous) {
     const Value owner = PolicyOwner(object);
-    NativeObject out{std::string(kube::MetadataField(object, "uid")), "", NativeEssence(object),
+    NativeObject out{std::string(kube::MetadataField(object, "uid")), "", NativeFingerprint(object),
                      uv_now(client_.loop())};
     if (owner.size() != 0)
       out.owner.append(owner.StringAt("kind")).append(" ").append(owner.StringAt("name"));
-    if (previous != nullptr && previous->uid == out.uid && previous->essence == out.essence)
+    if (previous != nullptr && previous->uid == out.uid && previous->fingerprint == out.fingerprint)
       out.since = previous->since;
     return out;
   };

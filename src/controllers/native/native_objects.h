@@ -22,13 +22,13 @@ struct NativeObject {
   // The owning policy, in the form of ClusterObject::place. It is empty if the object was not
   // generated.
   std::string owner;
-  std::string essence;      // the result of NativeEssence()
-  std::uint64_t since = 0;  // when `essence` last changed, on the event loop's clock
+  std::string fingerprint;  // the result of NativeFingerprint()
+  std::uint64_t since = 0;  // when `fingerprint` last changed, on the event loop's clock
 };
 
 // Returns the owner's UID and the spec without default values, as one text. The text is the same
 // for a desired object and for the form in which the API server stores it.
-std::string NativeEssence(const doc::Value& object);
+std::string NativeFingerprint(const doc::Value& object);
 
 class NativeObjects {
  public:

@@ -367,7 +367,7 @@ std::string NativeName(std::string_view kind, std::string_view name) {
   return kind == "MutatingPolicy" ? std::string("mpol-").append(name) : std::string();
 }
 
-std::string LeftInForce(const Value& policy) {
+std::string StaleNativePolicyWarning(const Value& policy) {
   return "a native policy that was generated earlier is not updated, and stays in force until you "
          "delete its binding " +
          NativeName(policy.StringAt("kind"), doc::MapAt(policy, "metadata").StringAt("name")) +

@@ -24,7 +24,7 @@ std::string NativeName(std::string_view kind, std::string_view name);
 bool AsksForNativePolicy(const doc::Value& policy);
 // Returns the warning for a policy that asks for a native policy while the native-policies
 // controller is off.
-std::string LeftInForce(const doc::Value& policy);
+std::string StaleNativePolicyWarning(const doc::Value& policy);
 
 // Translates `policy`, which must be valid and must ask for a native policy. `attached` includes
 // the active exceptions, which may belong to any policy.

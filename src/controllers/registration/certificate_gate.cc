@@ -16,8 +16,8 @@ constexpr std::uint64_t kLongestWaitForTrustMilliseconds = 30'000;
 
 // Returns a minimal subset of `authorities` that vouches for `identity`, because the Lease has no
 // room for a large bundle.
-std::string VouchingPart(const std::string& authorities, const transport::TlsIdentity& identity,
-                         const std::string& host) {
+std::string MinimalAuthorities(const std::string& authorities,
+                               const transport::TlsIdentity& identity, const std::string& host) {
   if (authorities.empty() || !RefusalBy(authorities, identity, host).empty()) return {};
   std::string needed;
   const std::vector<std::string_view> all = SplitCertificates(authorities);
@@ -45,7 +45,7 @@ const CertificateGate::Known& CertificateGate::Examine(const Identity& identity,
   Known& known = place->second;
   if (is_new) known.first_seen = now;
   if (known.authority.empty() && (is_new || authorities != authorities_))
-    known.authority = VouchingPart(authorities, *identity, host_);
+    known.authority = MinimalAuthorities(authorities, *identity, host_);
   // Only a trusted certificate skips the check. A rejection may end by itself, for example if the
   // certificate is not valid yet.
   if (known.refusal == "") return known;

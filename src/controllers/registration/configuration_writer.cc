@@ -59,7 +59,7 @@ ConfigurationWriter::~ConfigurationWriter() {
   for (const auto& [name, one] : weakened_) context_.weakened.Forget("webhook " + name);
 }
 
-void ConfigurationWriter::Complain(const std::string& aspect, std::string_view problem) {
+void ConfigurationWriter::SetProblem(const std::string& aspect, std::string_view problem) {
   const std::string what = aspect + " " + watch_.path();
   context_.problems.Tell(what, problem);
   if (problem.empty()) {
@@ -121,7 +121,7 @@ void ConfigurationWriter::SetOmissions(Omissions omissions) {
     problem += problem.empty() ? "" : "; ";
     problem += wanted_.Describe(part) + ": " + ConsequenceOf(part, omission);
   }
-  Complain("refused parts of", problem);
+  SetProblem("refused parts of", problem);
 }
 
 bool ConfigurationWriter::IsBlocked() const {
@@ -169,7 +169,7 @@ ConfigurationWriter::Progress ConfigurationWriter::Reconcile() {
   const std::size_t hash = std::hash<std::string>()(stored);
   if (checked_ == hash) return Progress::kDone;
   const WebhookChange change = ChangeTo(to_write_, omissions_, stored);
-  Complain("owner of", change.deed == Deed::kForeign ? "it is not managed by this server" : "");
+  SetProblem("owner of", change.deed == Deed::kForeign ? "it is not managed by this server" : "");
   if (change.deed == Deed::kForeign) return Progress::kForeign;
   if (change.deed == Deed::kNone) {
     edited_form_.reset();
@@ -177,18 +177,18 @@ ConfigurationWriter::Progress ConfigurationWriter::Reconcile() {
   }
   if (change.deed == Deed::kNone ||
       (change.deed == Deed::kReplace && edited_form_ == ManagedFields(stored, to_write_))) {
-    Complain("write", "");
+    SetProblem("write", "");
     failures_ = 0;
     checked_ = hash;
     return Progress::kDone;
   }
   intent_.reset();
-  if (change.deed == Deed::kReplace && BacksOff(stored)) return Progress::kDelayed;
+  if (change.deed == Deed::kReplace && MustYieldToOtherWriter(stored)) return Progress::kDelayed;
   Send(change, "", [this, change](const kube::ApiAnswer& answer) { OnWritten(change, answer); });
   return Progress::kWriting;
 }
 
-bool ConfigurationWriter::BacksOff(const std::string& stored) {
+bool ConfigurationWriter::MustYieldToOtherWriter(const std::string& stored) {
   OtherWriters* const other_writers = context_.other_writers;
   if (other_writers == nullptr) return false;
   std::string content = to_write_ + wish_.authorities;
@@ -222,10 +222,10 @@ void ConfigurationWriter::OnWritten(const WebhookChange& change, const kube::Api
   const bool deletes = change.deed == Deed::kDelete;
   // Another writer changed the object first, so it is read again before the next step is decided.
   if (answer.is_conflict() || (answer.is_absent() && change.deed != Deed::kCreate)) {
-    Complain("write", "");
+    SetProblem("write", "");
     return watch_.Refresh();
   }
-  Complain("write", answer.problem);
+  SetProblem("write", answer.problem);
   if (!answer.ok()) {
     watch_.Refresh();
     if (deletes || !RefusesContent(answer)) return Delay(answer.retry_after);
@@ -240,7 +240,7 @@ void ConfigurationWriter::OnWritten(const WebhookChange& change, const kube::Api
     context_.other_writers->Forget({WriteType::kWebhooks, watch_.path(), 0, {}});
   }
   watch_.Put(deletes ? Value() : answer.object);
-  if (!deletes) JudgeEdits(change.body, answer.object);
+  if (!deletes) FindWeakeningEdits(change.body, answer.object);
   context_.manager.election().Hurry();
 }
 
@@ -252,7 +252,7 @@ void ConfigurationWriter::Delay(std::uint64_t retry_after) {
 
 // ---- edits --------------------------------------------------------------------------------------
 
-void ConfigurationWriter::JudgeEdits(const std::string& sent, const Value& stored) {
+void ConfigurationWriter::FindWeakeningEdits(const std::string& sent, const Value& stored) {
   edited_form_ = ManagedFields(json::ToString(stored), to_write_);
   rewrite_at_ = Now() + kRewriteAfterMilliseconds;
   const PartialPlanner& planner = *wanted_.state()->planner;
@@ -313,8 +313,8 @@ void ConfigurationWriter::EndSearch() {
   std::optional<Omissions> found = search_->result();
   search_.reset();
   // If the search found nothing more to omit, the same write would be refused again.
-  const bool is_in_vain = follows_refusal_ && (!found || found->size() <= omissions_.size());
-  if (is_in_vain) Delay(0);
+  const bool found_nothing_new = follows_refusal_ && (!found || found->size() <= omissions_.size());
+  if (found_nothing_new) Delay(0);
   if (found) {
     // Keep the earlier reasons. A reason may contain a request ID, and a new text would cause a new
     // status write after every search.

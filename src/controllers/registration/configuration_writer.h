@@ -100,10 +100,10 @@ class ConfigurationWriter {
                          const std::string& stored) const;
   Progress Reconcile();
   // Returns true if the write must wait because another writer keeps undoing it.
-  bool BacksOff(const std::string& stored);
+  bool MustYieldToOtherWriter(const std::string& stored);
   void Send(const WebhookChange& change, std::string_view query, kube::ApiClient::Done done);
   void OnWritten(const WebhookChange& change, const kube::ApiAnswer& answer);
-  void JudgeEdits(const std::string& sent, const doc::Value& stored);
+  void FindWeakeningEdits(const std::string& sent, const doc::Value& stored);
   void SetWeakened(std::map<std::string, Weakened> weakened);
   void StartSearch(RefusalSearch::Options options);
   void SendDryRun();
@@ -111,7 +111,7 @@ class ConfigurationWriter {
   void EndSearch();
   void Delay(std::uint64_t retry_after);
   // Reports a problem with one aspect of the configuration. An empty `problem` clears the report.
-  void Complain(const std::string& aspect, std::string_view problem);
+  void SetProblem(const std::string& aspect, std::string_view problem);
   std::uint64_t Now() const { return uv_now(client_.loop()); }
 
   const Context context_;
