@@ -29,8 +29,8 @@ std::vector<lookup::ClusterResource> WantedResources(const kube::ApiDiscovery& d
     if (!is_wanted(one.group, api_version, one.kind) || !seen.emplace(one.group, one.kind).second)
       continue;
     out.push_back({api_version, one.kind, one.Path(),
-                   // GlobalContextEntries are not required, because they only hold data that some
-                   // policies read.
+                   // Policies take effect even if GlobalContextEntries cannot be listed, because
+                   // the entries only hold data that some policies read.
                    families.Handles(api_version, one.kind) && one.kind != "GlobalContextEntry",
                    /*is_data=*/one.group == "rbac.authorization.k8s.io"});
   }
