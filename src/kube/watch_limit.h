@@ -44,8 +44,8 @@ class WatchLimit {
 
   static constexpr std::size_t kListsAtOnce = 32;
   static constexpr std::size_t kListsOfGroup = 4;
-  static constexpr std::uint64_t kPollSpacingMilliseconds =
-      50;  // the minimum milliseconds between two polls
+  // The minimum time between two polls.
+  static constexpr std::uint64_t kPollSpacingMilliseconds = 50;
 
   // `watches` is the maximum number of watches, and is capped at a quarter of the limit of open
   // files. Each polled member lists once every `period` milliseconds, or as often as

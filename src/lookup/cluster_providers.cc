@@ -115,9 +115,12 @@ provider::AuthorizationDecision ClusterProviders::Authorize(
   using State = AccessAnswer::State;
   const std::string question = AccessReviewText(request);
   std::map<std::string, AccessAnswer>& decisions = session_.memo().decisions;
-  AccessAnswer answer = !sends_reviews_                ? AccessAnswer{State::kForbidden, {}}
-                        : decisions.contains(question) ? decisions[question]
-                                                       : AccessAnswer();
+  AccessAnswer answer{};
+  if (!sends_reviews_) {
+    answer = AccessAnswer{State::kForbidden, {}};
+  } else if (decisions.contains(question)) {
+    answer = decisions[question];
+  }
   if (answer.state == State::kUnknown) {
     const std::string path(kAccessReviewPath);
     const net::HttpResponse* response = session_.Call(path, question);

@@ -46,9 +46,9 @@ const net::HttpResponse* Session::Start(const std::string& target, const std::st
       "the call contains a random value, so its response cannot be used; use request.uid instead");
   constexpr std::size_t kMaxCallSize = std::size_t{64} << 10;
   const bool is_tenant = !is_shared && !tenant().empty();
-  std::string lane = is_shared || policy_ == nullptr ? ""
-                     : is_tenant                     ? policy_->ns
-                                                     : policy_->kind + "/" + policy_->name;
+  std::string lane;
+  if (!is_shared && policy_ != nullptr)
+    lane = is_tenant ? policy_->ns : policy_->kind + "/" + policy_->name;
   const auto now = std::chrono::steady_clock::now();
   if (now >= deadline_ || base::WasWorkRefused()) return &too_late;
   const bool may_be_random = !is_shared && policy_ != nullptr && policy_->reads.random;

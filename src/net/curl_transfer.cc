@@ -93,13 +93,15 @@ bool Peer::needs_dns() const {
 }
 
 Peer FirstHop(const HttpRequest& request) {
-  const auto url = go::ParseUrl(!request.proxy.empty()        ? request.proxy
-                                : !request.connect_to.empty() ? "https://" + request.connect_to
-                                                              : request.url);
+  std::string hop = request.proxy;
+  if (hop.empty()) hop = request.connect_to.empty() ? request.url : "https://" + request.connect_to;
+  const auto url = go::ParseUrl(hop);
   if (!url.ok()) return {};
   Peer out{url->Hostname(), url->Port()};
-  if (out.port.empty())
-    out.port = url->scheme == "https" ? "443" : url->scheme == "http" ? "80" : "1080";
+  if (!out.port.empty()) return out;
+  out.port = "1080";  // the default port of a SOCKS proxy
+  if (url->scheme == "https") out.port = "443";
+  if (url->scheme == "http") out.port = "80";
   return out;
 }
 

@@ -16,11 +16,12 @@ constexpr std::array<std::string_view, 4> kObservedNames = {"allow", "deny", "mu
 
 void Observation::Add(const webhooks::Reply& reply, bool has_verdict, bool is_complete,
                       telemetry::Log& log) {
-  const ObservedOutcome outcome = !has_verdict            ? kWouldNotKnow
-                                  : !reply.answer.allowed ? kWouldDeny
-                                  : reply.answer.mutated  ? kWouldMutate
-                                  : is_complete           ? kWouldAllow
-                                                          : kWouldNotKnow;
+  const ObservedOutcome outcome = [&] {
+    if (!has_verdict) return kWouldNotKnow;
+    if (!reply.answer.allowed) return kWouldDeny;
+    if (reply.answer.mutated) return kWouldMutate;
+    return is_complete ? kWouldAllow : kWouldNotKnow;
+  }();
   counts_[outcome].fetch_add(1, std::memory_order_relaxed);
   if (outcome == kWouldAllow) return;
   // Messages and patches may quote a Secret, so only names are logged.

@@ -352,9 +352,9 @@ Reviewer::Step Reviewer::Record(const Attempt::Inputs& inputs, const webhooks::R
   using background::Recording;
   using background::Unrecorded;
   Review& review = inputs.review;
-  const Unrecorded otherwise = review.is_user_excluded                ? Unrecorded::kExcluded
-                               : inputs.endpoint.fails_open() == true ? Unrecorded::kAdmitted
-                                                                      : Unrecorded::kRejected;
+  Unrecorded otherwise =
+      inputs.endpoint.fails_open() == true ? Unrecorded::kAdmitted : Unrecorded::kRejected;
+  if (review.is_user_excluded) otherwise = Unrecorded::kExcluded;
   if (inputs.hook != nullptr && review.receipt == nullptr) {
     AddUnconverted(
         PoliciesNeedingAnotherVersion(*inputs.generation.catalog, *inputs.hook, reply.request),
@@ -373,9 +373,8 @@ Reviewer::Step Reviewer::Record(const Attempt::Inputs& inputs, const webhooks::R
     review.receipt = state_.background->Record(inputs.generation.catalog, reply.request,
                                                reply.answer.rows, terms, undecided);
   }
-  const Recording state = review.receipt != nullptr  ? RecordingOf(review, steady_clock::now())
-                          : review.undecided.empty() ? Recording::kStored
-                                                     : Recording::kFailed;
+  Recording state = review.undecided.empty() ? Recording::kStored : Recording::kFailed;
+  if (review.receipt != nullptr) state = RecordingOf(review, steady_clock::now());
   if (state == Recording::kPending && steady_clock::now() < review.deadline) return Step::kWaits;
   if (state == Recording::kFailed && !review.is_user_excluded && review.receipt != nullptr &&
       !review.receipt->too_large.empty()) {
