@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_BASE_BYTE_BUDGET_H_
 #define PORTCULLIS_BASE_BYTE_BUDGET_H_
 
-// A number of bytes that threads share. Thread-safe.
+// A limit on the bytes that several threads may reserve in total. Thread-safe.
 
 #include <atomic>
 #include <cstddef>
@@ -14,7 +14,8 @@ class ByteBudget {
   std::size_t limit() const { return limit_; }
   std::size_t available() const { return limit_ - used_.load(); }
 
-  // A part of a budget, which must outlive it. Used by one thread at a time.
+  // A reservation of some of the budget's bytes. The budget must outlive it. Only one thread may
+  // use a Share at a time.
   class Share {
    public:
     explicit Share(ByteBudget& budget) : budget_(budget) {}
@@ -25,7 +26,8 @@ class ByteBudget {
     ByteBudget& budget() const { return budget_; }
     std::size_t size() const { return size_; }
 
-    // False: the budget does not have that much, and the share stays as it was.
+    // Changes the reservation to `size` bytes. Returns false, and changes nothing, if the budget
+    // does not have enough bytes left.
     bool Resize(std::size_t size) {
       if (size == size_) return true;
       std::size_t used = budget_.used_.load();

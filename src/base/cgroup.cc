@@ -7,7 +7,8 @@
 namespace portcullis::base {
 namespace {
 
-// The process's directory in a hierarchy and all of its ancestors. `controller` is empty for v2.
+// Returns the directories of the process's cgroup and of all its ancestors. `controller` is empty
+// for cgroup v2.
 std::vector<std::string> CgroupDirectories(const std::string& root, const std::string& controller) {
   const std::string mount = root + "/sys/fs/cgroup/" + controller;
   const std::string wanted = "," + controller + ",";
@@ -27,7 +28,8 @@ std::vector<std::string> CgroupDirectories(const std::string& root, const std::s
   return out;
 }
 
-// 0 for a missing file and for "max".
+// Returns the number in the given column of the file. Returns 0 if the file is missing or says
+// "max".
 double ReadNumber(const std::string& path, int column = 0) {
   std::ifstream file(path);
   double value = 0;
@@ -44,7 +46,7 @@ CgroupLimits ReadCgroupLimits(const std::string& root) {
       out.cpus = quota / period;
   };
   const auto limit_memory = [&](double bytes) {
-    constexpr double kUnlimited = 1e18;  // v1 writes a number near 2^63
+    constexpr double kUnlimited = 1e18;  // for "no limit", cgroup v1 writes about 2^63
     if (bytes <= 0 || bytes >= kUnlimited) return;
     const auto size = static_cast<std::size_t>(bytes);
     out.memory = std::min(out.memory.value_or(size), size);

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_BASE_CGROUP_H_
 #define PORTCULLIS_BASE_CGROUP_H_
 
-// The resource limits of the container. Thread-safe.
+// Reads the container's CPU and memory limits from its cgroup. Thread-safe.
 
 #include <cstddef>
 #include <optional>
@@ -14,8 +14,8 @@ struct CgroupLimits {
   std::optional<std::size_t> memory;  // bytes
 };
 
-// The tightest limits of the process's cgroup and its ancestors, in cgroup v1 or v2. `root` is
-// prepended to /proc and /sys.
+// Returns the tightest limits of the process's cgroup and its ancestors, in cgroup v1 or v2. `root`
+// is prepended to /proc and /sys.
 CgroupLimits ReadCgroupLimits(const std::string& root = {});
 
 }  // namespace portcullis::base

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_BASE_COUNT_TEXT_H_
 #define PORTCULLIS_BASE_COUNT_TEXT_H_
 
-// A number with its noun, for messages. Pure.
+// Formats a number with its noun for messages.
 
 #include <cstddef>
 #include <string>
@@ -9,7 +9,7 @@
 
 namespace portcullis::base {
 
-// "1 file", "2 files".
+// Returns the number followed by the singular or the plural noun, such as "1 file" or "2 files".
 inline std::string CountText(std::size_t n, std::string_view one, std::string_view many) {
   return std::to_string(n) + " " + std::string(n == 1 ? one : many);
 }

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_BASE_DOUBLE_FROM_CHARS_H_
 #define PORTCULLIS_BASE_DOUBLE_FROM_CHARS_H_
 
-// std::from_chars for doubles, which libc++ has only from version 20 and macOS 26. Pure.
+// Provides std::from_chars for doubles, which libc++ has only from version 20 and macOS 26. The
+// functions are pure.
 
 #include <charconv>
 

@@ -8,13 +8,15 @@
 namespace portcullis::base {
 namespace {
 
-// Up to this size, comparing the whole part costs about as much as comparing one character.
+// Up to this size, comparing the whole search string costs about as much as comparing one
+// character, so the standard search is used.
 constexpr std::size_t kShortPart = 256;
 
-// The position of the first `part` in `text`, by the algorithm of Knuth, Morris and Pratt.
+// Returns the position of the first `part` in `text`, using the Knuth-Morris-Pratt algorithm.
 std::size_t SearchLinearly(std::string_view text, std::string_view part) {
   if (part.size() > text.size()) return std::string_view::npos;
-  // How much of the part still matches if the character after its first i + 1 does not.
+  // fallback[i] is the length of the match that remains when a mismatch follows the first i + 1
+  // characters of `part`.
   std::vector<std::uint32_t> fallback(part.size());
   std::uint32_t matched = 0;
   const auto advance = [&](char next) {

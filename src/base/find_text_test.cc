@@ -10,7 +10,7 @@ namespace {
 TEST(FindTextTest, AgreesWithTheStandardLibrary) {
   std::mt19937 random;  // NOLINT(cert-msc32-c,cert-msc51-cpp): every run has the same texts
   for (int round = 0; round < 300; ++round) {
-    // Rare exceptions in a run of one letter give many partial matches.
+    // A few `b`s in a long run of `a`s give many partial matches.
     std::string text(1500, 'a');
     for (int i = 0; i < round % 8; ++i) text[random() % text.size()] = 'b';
     std::string part = text.substr(random() % text.size(), random() % 700);

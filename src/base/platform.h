@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_BASE_PLATFORM_H_
 #define PORTCULLIS_BASE_PLATFORM_H_
 
-// The calls that differ between Linux and macOS. All other code uses POSIX. Thread-safe.
+// Wraps the system calls that differ between Linux and macOS. All other code uses POSIX.
+// Thread-safe.
 
 #include <sys/stat.h>
 
@@ -14,38 +15,39 @@
 
 namespace portcullis::base {
 
-// The descriptors of these three functions are closed on exec, and the sockets do not block.
-// They fail as pipe(), socket() and accept() do: with -1 and errno.
+// These three functions create descriptors that are closed on exec, and sockets that do not block.
+// Like pipe(), socket() and accept(), they return -1 and set errno on failure.
 int OpenPipe(std::array<int, 2>& ends);
 int OpenStreamSocket(int family);
 int AcceptConnection(int listener);
 
-// When the content of a file was last written, and when anything about the file last changed.
+// These functions return when a file's content was last written (mtime), and when anything about
+// the file last changed (ctime).
 timespec ModificationTime(const struct stat& file);
 timespec StatusChangeTime(const struct stat& file);
 
 // Raises the limit of open files as far as the system allows.
 void RaiseFileLimit();
-// Both return 0 if the system does not tell.
+// These two functions measure the process. They return 0 if the system does not provide the value.
 std::size_t OpenFileCount();
 std::size_t ResidentBytes();
 
 // Returns the free memory of the heap to the system.
 void TrimHeap();
-// From now on, large blocks go back to the system when they are freed.
+// Makes the allocator return large blocks to the system as soon as they are freed.
 void ReturnLargeBlocksOnFree();
 
-// The number of processors that the process may run on; at least 1.
+// Returns the number of processors that the process may run on, which is at least 1.
 std::size_t AllowedProcessors();
-// Lets the other threads of the process go before the calling one.
+// Gives the calling thread a lower scheduling priority than the process's other threads.
 void LowerThreadPriority();
 
-// Nothing if the system has no entropy yet. Never blocks.
+// Returns a random number from the system, or nullopt if it has no entropy yet. It never blocks.
 std::optional<std::uint64_t> RandomSeed();
 
-// NAME=VALUE strings, up to a null pointer.
+// Returns the environment as a null-terminated array of NAME=VALUE strings.
 char** EnvironmentVariables();
-// The path of the running executable; empty if the system does not tell.
+// Returns the path of the running executable, or an empty string if the system does not provide it.
 std::string ExecutablePath();
 
 }  // namespace portcullis::base

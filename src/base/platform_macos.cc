@@ -20,8 +20,9 @@
 namespace portcullis::base {
 namespace {
 
-// macOS cannot set these flags when it creates a descriptor. A process that another thread starts
-// in between inherits the descriptor, and holds it open until it exits.
+// Makes the socket non-blocking and close-on-exec. macOS cannot set these flags when it creates a
+// descriptor. So a process that another thread starts before this call inherits the descriptor, and
+// holds it open until it exits.
 int WithSocketFlags(int socket) {
   if (socket < 0) return socket;
   ::fcntl(socket, F_SETFD, FD_CLOEXEC);

@@ -17,7 +17,7 @@
 namespace portcullis::base {
 namespace {
 
-// Both ends of a pipe, closed at the end.
+// Owns both ends of a pipe, and closes them in its destructor.
 class Pipe {
  public:
   Pipe() { ok_ = OpenPipe(ends_) == 0; }
@@ -41,8 +41,9 @@ class Pipe {
   bool ok_ = false;
 };
 
-// Reads both until the program has closed them: it could wait for ever if one of them was full.
-// False: the deadline passed.
+// Reads the program's standard output and standard error until it has closed both. They are read
+// together, because the program would block if either pipe filled up. Returns false if the deadline
+// passed.
 bool ReadBoth(const Pipe& out, std::string& out_text, const Pipe& err, std::string& err_text,
               const ProgramOptions& options) {
   std::array<pollfd, 2> open = {{{out.reader(), POLLIN, 0}, {err.reader(), POLLIN, 0}}};

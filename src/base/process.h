@@ -16,19 +16,22 @@ namespace portcullis::base {
 
 struct ProgramOptions {
   std::string input = {};  // standard input, at most 4 KiB
-  std::optional<std::chrono::steady_clock::time_point> deadline = {};  // then it is killed
-  // Whether the program gets this NAME=VALUE of our own environment. Null: it gets all.
+  // The program is killed if it still runs at this time.
+  std::optional<std::chrono::steady_clock::time_point> deadline = {};
+  // Returns true if the program inherits the given NAME=VALUE entry of this process's environment.
+  // If the pointer is null, the program inherits all variables.
   bool (*inherits)(std::string_view variable) = nullptr;
 };
 
 struct ProgramRun {
-  std::optional<int> exit_status;  // none if a signal ended the program
+  std::optional<int> exit_status;  // empty if a signal ended the program
   std::string output;
   std::string errors;
 };
 
-// `words` begins with the program, which is looked up in PATH. `environment` holds additional
-// NAME=VALUE entries. An error means that it did not start; kNotFound, that it does not exist.
+// Runs a program and waits for it. `words` begins with the program's name, which is looked up in
+// PATH. `environment` holds additional NAME=VALUE entries. Returns an error only if the program did
+// not start, with the code kNotFound if it does not exist.
 Result<ProgramRun> RunProgram(const std::vector<std::string>& words,
                               std::vector<std::string> environment = {},
                               const ProgramOptions& options = {});

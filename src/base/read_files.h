@@ -11,10 +11,11 @@
 
 namespace portcullis::base {
 
-// Nothing is remembered by default, because a server would collect files for as long as it runs.
+// Turns the recording of input files on or off. It is off by default, because a server would
+// collect files for as long as it runs.
 void RememberReadFiles(bool is_on);
 
-// Whatever opens an input calls this.
+// Records that the file has been read. All code that opens an input file must call this.
 void NoteRead(const std::string& path);
 bool WasRead(const std::string& path);
 

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_BASE_SHELL_WORD_H_
 #define PORTCULLIS_BASE_SHELL_WORD_H_
 
-// Quotes users' text for a command that we print. A pure function.
+// Quotes users' text for use in a shell command that Portcullis prints.
 
 #include <algorithm>
 #include <string>
@@ -9,7 +9,7 @@
 
 namespace portcullis::base {
 
-// One word for a POSIX shell, quoted only if necessary.
+// Returns the text as one word for a POSIX shell. It adds quotes only if they are necessary.
 inline std::string ShellWord(std::string_view text) {
   const auto is_plain = [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||

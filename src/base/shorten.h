@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_BASE_SHORTEN_H_
 #define PORTCULLIS_BASE_SHORTEN_H_
 
-// Bounds a text that quotes users' data. Pure functions.
+// Limits the length of texts that quote users' data. All functions are pure.
 
 #include <cstddef>
 #include <initializer_list>
@@ -12,13 +12,13 @@
 
 namespace portcullis::base {
 
-// The longest message, warning or other text for people that an evaluation makes.
+// The maximum size in bytes of a message, warning or other readable text from an evaluation.
 inline constexpr std::size_t kLongestText = std::size_t{64} << 10;
-// The longest path of a field that is kept for messages.
+// The maximum size in bytes of a field path that is kept for messages.
 inline constexpr std::size_t kLongestShownPath = 512;
 
-// At most `size` bytes, which is at least 3. A longer text is cut between characters and ends in
-// "...".
+// Returns at most `size` bytes of the text. A longer text is cut between UTF-8 characters and ends
+// in "...", so `size` must be at least 3.
 inline std::string Shortened(std::string_view text, std::size_t size) {
   if (text.size() <= size) return std::string(text);
   size -= 3;
@@ -26,12 +26,12 @@ inline std::string Shortened(std::string_view text, std::size_t size) {
   return std::string(text.substr(0, size)) + "...";
 }
 
-// The same, but a text that fits is not copied.
+// Shortens the text into `arena`. A text that already fits is returned without a copy.
 inline std::string_view Shortened(std::string_view text, std::size_t size, Arena& arena) {
   return text.size() <= size ? text : arena.CopyString(Shortened(text, size));
 }
 
-// Joins the pieces of a text for people, and shortens it to kLongestText.
+// Joins the pieces of a message, and shortens the result to kLongestText.
 std::string_view JoinShortened(Arena& arena, std::span<const std::string_view> pieces,
                                std::string_view separator);
 inline std::string_view JoinShortened(Arena& arena,

@@ -10,13 +10,13 @@
 
 namespace portcullis::base {
 
-// The text of a file of at most 1 MiB.
+// Returns the content of a file. Fails if the file is larger than 1 MiB.
 Result<std::string> ReadSmallFile(const std::string& path);
 
-// A text that changes when the file is written, replaced or removed.
+// Returns a text that changes when the file is written, replaced or removed.
 std::string FileVersion(const std::string& path);
 
-// The error that errno describes.
+// Returns an I/O error with the path and the description of the current errno.
 Error FileError(const std::string& path);
 
 }  // namespace portcullis::base

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_BASE_TEMPORARY_MEMORY_H_
 #define PORTCULLIS_BASE_TEMPORARY_MEMORY_H_
 
-// Gives back what an arena hands out while this object exists. It surrounds work whose result holds
-// no pointer, such as a comparison. One thread.
+// TemporaryMemory frees everything that an arena allocates during the object's lifetime. Use it
+// around work whose result holds no pointer, such as a comparison. Not thread-safe.
 
 #include <cstddef>
 
@@ -11,7 +11,7 @@
 
 namespace portcullis::base {
 
-// Arena::Rewind for an evaluation, whose meter must know of it.
+// Rewinds the arena to `mark`, and reports the freed bytes to the evaluation's WorkMeter.
 inline void FreeSince(const Arena::Mark& mark, Arena& arena) {
   const std::size_t before = arena.bytes_used();
   arena.Rewind(mark);
@@ -21,7 +21,8 @@ inline void FreeSince(const Arena::Mark& mark, Arena& arena) {
 class TemporaryMemory {
  public:
   explicit TemporaryMemory(Arena& arena) : arena_(arena), mark_(arena.mark()) {}
-  // An exhausted arena stays so, because the work may have been cut short.
+  // An exhausted arena is not rewound. It must stay exhausted, because the work may have been cut
+  // short.
   ~TemporaryMemory() {
     if (!arena_.exhausted()) FreeSince(mark_, arena_);
   }

@@ -1,15 +1,15 @@
 #ifndef PORTCULLIS_BASE_THREAD_TIME_H_
 #define PORTCULLIS_BASE_THREAD_TIME_H_
 
-// The clock by which evaluations are metered. Thread-safe.
+// Provides the clock that measures the cost of evaluations. Thread-safe.
 
 #include <cstdint>
 #include <ctime>
 
 namespace portcullis::base {
 
-// The CPU time of this thread in nanoseconds. What other programs take is not an evaluation's cost.
-// Reading it is a system call.
+// Returns the CPU time of this thread in nanoseconds. Unlike wall time, it does not charge an
+// evaluation for the time that other programs take. Each call is a system call.
 inline std::uint64_t ThreadCpuTime() {
   timespec time{};
   ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);

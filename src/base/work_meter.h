@@ -2,18 +2,20 @@
 #define PORTCULLIS_BASE_WORK_METER_H_
 
 // Lets the server and the controllers interrupt an evaluation. Work is measured in units of about
-// ten nanoseconds. A function asks before a piece of work that cannot be interrupted:
+// ten nanoseconds. Before a piece of work that cannot be interrupted, a function asks for
+// permission:
 //
 //   if (!base::MayWork(list.size() * list.size())) return false;
 //
-// The few functions that all others call, such as WildcardMatch and DataEqual, count their work,
-// and those amounts add up. So a loop whose body is not constant only has to stop in time:
+// The few basic functions, such as WildcardMatch and DataEqual, count their own work, and those
+// amounts add up. So a loop that calls them only has to check whether it must stop:
 //
 //   for (const Value& item : items) {
 //     if (!base::CountWork(1)) break;
 //
-// After a refusal results are meaningless, so whoever installs a meter must discard the whole
-// evaluation. A meter belongs to one thread; without one, everything is allowed.
+// After the meter has refused work, results are meaningless, so the code that installed the meter
+// must discard the whole evaluation. A meter belongs to one thread. On a thread without a meter,
+// all work is allowed.
 
 #include <cstddef>
 #include <cstdint>
@@ -23,20 +25,23 @@ namespace portcullis::base {
 
 class WorkMeter {
  public:
-  // `units` is an upper bound for one piece of work.
+  // Returns true if one piece of work that takes at most `units` may start.
   virtual bool Allows(std::uint64_t units) = 0;
-  // `units` is the sum of what has been counted since the last call.
+  // Returns true if the evaluation may continue. `units` is the work counted since the last call.
   virtual bool AllowsMore(std::uint64_t units) { return Allows(units); }
-  // A regular expression of that many instructions is about to search a text.
+  // Returns true if a regular expression with `instructions` instructions may search a text of
+  // `bytes` bytes.
   virtual bool AllowsSearch(std::uint64_t bytes, std::uint64_t instructions) {
     return Allows(bytes * instructions);
   }
-  // `bytes` is an upper bound of the memory for a part of a policy. Only a meter around the loading
-  // of a policy counts that, because a request has the limit of its arena.
+  // Returns true if a part of a policy that needs at most `bytes` of memory may be compiled. Only
+  // the meter that is used while policies load checks this, because a request is limited by its
+  // arena.
   virtual bool AllowsCompiling(std::size_t /*bytes*/) { return true; }
   virtual bool has_refused() const = 0;
 
-  // Calls AllowsMore once the amounts have added up, and each time after that has refused.
+  // Adds `units` to the count, and returns false if the caller must stop. It calls AllowsMore once
+  // per batch of units, or on every call after AllowsMore has refused.
   bool Count(std::uint64_t units) {
     counted_ += units;
     return counted_ < batch_ || Report();
@@ -49,7 +54,7 @@ class WorkMeter {
 
  protected:
   ~WorkMeter() = default;
-  // What has been counted since the last call of AllowsMore.
+  // Returns the units counted since the last call of AllowsMore.
   std::uint64_t unreported() const { return counted_; }
 
  private:
@@ -63,14 +68,15 @@ class WorkMeter {
   std::uint64_t batch_ = 4096;
 };
 
-// About twenty seconds at worst. Tenants share a worker, which one call could hold for an hour.
+// The most work that one uninterruptible call in a tenant's policy may do, which takes about twenty
+// seconds at worst. Tenants share a worker, and without a limit one call could hold it for an hour.
 inline constexpr std::uint64_t kLongestTenantCall = 2'000'000'000;
-// Less than this is not worth a question of its own, so it is only counted.
+// Work below this many units is only counted, because asking the meter first is not worth the cost.
 inline constexpr std::uint64_t kSmallestCall = 512;
-// How many bytes of text can be compared, searched or copied in one unit.
+// The number of bytes of text that can be compared, searched or copied in one unit of work.
 inline constexpr std::size_t kBytesPerUnit = 8;
 
-// Counts work that has been done, or is about to be. False: the caller should stop.
+// Counts work that has been done, or is about to be. Returns false if the caller should stop.
 inline bool CountWork(std::uint64_t units) {
   return WorkMeter::current == nullptr || WorkMeter::current->Count(units);
 }
@@ -89,25 +95,28 @@ inline bool MayCompile(std::size_t bytes) {
   return WorkMeter::current == nullptr || WorkMeter::current->AllowsCompiling(bytes);
 }
 
-// Whether values may be meaningless, and so must not cause a network call.
+// Returns true if this thread's meter has refused work. Computed values may then be meaningless, so
+// they must not cause a network call.
 inline bool WasWorkRefused() {
   return WorkMeter::current != nullptr && WorkMeter::current->has_refused();
 }
 
-// Counts memory that a policy gives back to its arena. A policy that fills its memory denies the
-// request whatever its failurePolicy says. One that avoids that only by reusing memory must finish:
-// if it runs out of time or steps, it denies too. Otherwise a longer list would switch it off.
+// Counts memory that a policy gives back to its arena. A policy that fills its arena denies the
+// request, whatever its failurePolicy says. So a policy that stays below the limit only by reusing
+// memory also denies the request if it runs out of time or steps. Otherwise a user could bypass the
+// policy by sending a longer list.
 inline void CountFreed(std::size_t bytes) {
   if (WorkMeter::current != nullptr) WorkMeter::current->freed_bytes += bytes;
 }
 
-// Whether the policy has freed more than the `room` that its arena has left.
+// Returns true if the policy has freed more bytes than the `room` left in its arena. It must then
+// finish or deny the request, as CountFreed explains.
 inline bool MustFinish(std::size_t room) {
   return WorkMeter::current != nullptr && WorkMeter::current->freed_bytes > room;
 }
 
-// A meter that allows a fixed amount of work for as long as it exists. That work also counts for
-// the meter that was there before, which may refuse earlier.
+// A meter that allows a fixed amount of work, and is this thread's meter during its lifetime. The
+// work also counts towards the previous meter, which may refuse earlier.
 class WorkAllowance final : private WorkMeter {
  public:
   explicit WorkAllowance(std::uint64_t units) : outer_(current), allowed_(units) { current = this; }

@@ -24,7 +24,7 @@ namespace portcullis::doc {
 
 using KeyChain = std::initializer_list<std::string_view>;
 
-// A null value if it is absent.
+// Returns the member `name`, or a null value if it is absent.
 inline Value FieldAt(const Value& object, std::string_view name) {
   const Value* found = object.Find(name);
   return found == nullptr ? Value() : *found;
@@ -38,7 +38,7 @@ inline Value ValueAt(const Value& root, PathView path) {
   return found == nullptr ? Value() : *found;
 }
 
-// An empty map if it is absent.
+// Returns the map `name`, or an empty map if it is absent.
 inline Value MapAt(const Value& object, std::string_view name) {
   const Value found = FieldAt(object, name);
   return found.is_map() ? found : Value::EmptyMap();
@@ -57,7 +57,8 @@ inline bool BoolAt(const Value& object, KeyChain keys, bool otherwise = false) {
   return found.is_bool() ? found.as_bool() : otherwise;
 }
 
-// A double, even 1.0, counts as another type.
+// Returns the integer `name`, or `otherwise` if there is none. A double, even 1.0, does not count
+// as an integer.
 inline std::int64_t IntegerAt(const Value& object, std::string_view name,
                               std::int64_t otherwise = 0) {
   const Value found = FieldAt(object, name);
@@ -68,7 +69,7 @@ inline std::int64_t IntegerAt(const Value& object, KeyChain keys, std::int64_t o
   return found.is_int() ? found.as_int() : otherwise;
 }
 
-// The strings of a list, including empty ones.
+// Returns the strings in a list, including empty strings.
 template <typename Text = std::string>
 std::vector<Text> StringsOf(const Value& list) {
   std::vector<Text> out;

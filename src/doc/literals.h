@@ -1,12 +1,12 @@
 #ifndef PORTCULLIS_DOC_LITERALS_H_
 #define PORTCULLIS_DOC_LITERALS_H_
 
-// Spells out maps and lists. The name of each function says which fields it leaves out:
+// Builds maps and lists from literals. The name of each function says which fields it leaves out:
 //
 //   doc::MapWithoutUnset(arena, {{"name", name}, {"namespace", ns}})
 //
-// The result lives in the arena. The names of fields are not copied, so they must outlive it, and
-// they must be distinct. Thread-safe as long as each thread has its own arena.
+// The result lives in the arena. Field names must be distinct. They are not copied, so they must
+// outlive the result. Thread-safe as long as each thread has its own arena.
 
 #include <cstddef>
 #include <initializer_list>
@@ -23,14 +23,14 @@ namespace portcullis::doc {
 
 using NamedValue = std::pair<std::string_view, Value>;
 
-// Keeps every field, including null and empty ones.
+// Builds a map with every given field, including null and empty ones.
 inline Value MapWithAll(base::Arena& arena, std::initializer_list<NamedValue> fields) {
   MapBuilder out;
   for (const auto& [name, value] : fields) out.Set(name, value);
   return out.Build(arena);
 }
 
-// Leaves out null values, empty lists and empty maps. It keeps empty strings.
+// Builds a map without the fields that are null, empty lists or empty maps. It keeps empty strings.
 inline Value MapWithoutEmptyContainers(base::Arena& arena, const std::vector<NamedValue>& fields) {
   MapBuilder out;
   for (const auto& [name, value] : fields) {
@@ -64,7 +64,7 @@ inline Value MapWithoutUnset(base::Arena& arena, std::initializer_list<OptionalF
   return MakeMap(arena, out);
 }
 
-// A list of copies of the texts. It does not use the heap.
+// Returns a list with copies of the texts. It allocates only from the arena, not from the heap.
 template <typename Texts = std::initializer_list<std::string_view>>
 Value MakeStringList(base::Arena& arena, const Texts& texts) {
   if (std::empty(texts)) return Value::List({});

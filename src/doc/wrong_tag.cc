@@ -11,8 +11,8 @@ namespace {
 
 thread_local std::uint64_t wrong_tag_reads = 0;
 
-// Types and host objects are defined in higher layers. In zero bytes, their texts and lists are
-// empty and their pointers are null.
+// Stands in for a type or a host object, whose structs are defined in higher layers. When those are
+// read from zero bytes, their strings and lists are empty and their pointers are null.
 using ZeroBytes = std::array<std::byte, kEmptyPayloadBytes>;
 
 struct EmptyHostType : HostType {

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_GO_COMMA_SEPARATED_H_
 #define PORTCULLIS_GO_COMMA_SEPARATED_H_
 
-// Reads a list such as `a, b`, as annotations and flags have them. Pure.
+// Splits a comma-separated list such as `a, b`, as used in annotations and flags.
 
 #include <algorithm>
 #include <string_view>
@@ -11,7 +11,7 @@
 
 namespace portcullis::go {
 
-// The items without the white space around them, and without empty ones. They point into `text`.
+// Returns the non-empty items, without the white space around them. They point into `text`.
 inline std::vector<std::string_view> CommaSeparated(std::string_view text) {
   std::vector<std::string_view> out;
   while (!text.empty()) {

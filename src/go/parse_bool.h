@@ -6,7 +6,7 @@
 
 namespace portcullis::go {
 
-// strconv.ParseBool. Empty for any other text.
+// Parses a boolean as Go's strconv.ParseBool does. Returns nullopt if the text is not a boolean.
 inline std::optional<bool> ParseBool(std::string_view text) {
   for (const std::string_view yes : {"1", "t", "T", "TRUE", "true", "True"}) {
     if (text == yes) return true;

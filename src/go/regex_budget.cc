@@ -12,7 +12,8 @@ namespace {
 
 thread_local RegexBudget* current_regex_budget = nullptr;
 
-// RE2 parses a pattern before it applies its limit, and a Unicode class takes 20 KiB there.
+// Asks the work meter whether the pattern may be parsed. RE2 parses a pattern before it applies its
+// memory limit, and each Unicode class takes 20 KiB in the parser.
 bool MayParseRegex(std::string_view pattern) {
   constexpr std::uint64_t kWorkOfByte = 2000;
   constexpr std::uint64_t kWorkOfClass = 300'000;
@@ -32,7 +33,8 @@ RegexBudget::RegexBudget(int instructions)
 
 RegexBudget::~RegexBudget() { current_regex_budget = outer_; }
 
-// Each expression gets a fraction of what is left, so any number of them fit.
+// Compiles the pattern with a fraction of the remaining cache memory, so that any number of
+// expressions fit.
 RegexBudget::Compiled RegexBudget::CompileWithShareOfCache(std::string_view pattern,
                                                            std::int64_t max_memory) {
   SmallRegex compiled = CompileWithSmallCache(pattern, max_memory,
@@ -53,8 +55,8 @@ RegexBudget::Compiled RegexBudget::Compile(std::string_view pattern) {
   if (const auto known = budget->known_.find(pattern); known != budget->known_.end())
     return known->second;
   if (!budget->is_exceeded() && MayParseRegex(pattern)) {
-    // An instruction takes about 12 bytes, so an expression that is far too large fails early.
-    // The upper bound is that of any expression.
+    // Limit RE2's memory by the remaining budget, at about 12 bytes per instruction, so that a far
+    // too large expression fails early. The limit never exceeds kMostRegexMemory.
     Compiled regex = budget->CompileWithShareOfCache(
         pattern,
         std::clamp(std::int64_t{16} * budget->left_, budget->least_memory_, kMostRegexMemory));

@@ -7,7 +7,8 @@ namespace portcullis::go {
 
 SmallRegex CompileWithSmallCache(std::string_view pattern, std::int64_t max_memory,
                                  const CacheSize& cache) {
-  constexpr std::int64_t kLeastMemory = 2048;  // RE2 takes a far smaller limit for none
+  // RE2 treats a much smaller limit as no limit at all.
+  constexpr std::int64_t kLeastMemory = 2048;
   constexpr std::int64_t kProgramPerInstruction = 64;
   constexpr std::int64_t kCachePerInstruction = 512;
   const auto memory_for = [&](const Regex& regex) {
@@ -22,7 +23,8 @@ SmallRegex CompileWithSmallCache(std::string_view pattern, std::int64_t max_memo
     memory = std::min(memory, max_memory);
     return SmallRegex{Regex::Compile(pattern, memory), memory};
   };
-  // Only compiling shows how many instructions there are. For most expressions, once is enough.
+  // The right cache size depends on the number of instructions, which only compiling reveals. So
+  // compile with the smallest size first, which is enough for most expressions.
   SmallRegex first = compile(std::max(cache.least, kLeastMemory));
   const bool is_large = is_too_large(first) && first.memory < max_memory;
   if (is_large) first = compile(max_memory);

@@ -14,20 +14,21 @@
 
 namespace portcullis::go {
 
-// The default of Regex::Compile, which is also the bound for any expression.
+// The default memory limit of Regex::Compile, in bytes. No expression may use more.
 inline constexpr std::int64_t kMostRegexMemory = 32 << 20;
 
 struct CacheSize {
-  std::int64_t least = 0;  // for any expression
-  std::int64_t most = 0;   // for one with many instructions, whose states are larger
+  std::int64_t least = 0;  // the bytes that every expression gets
+  std::int64_t most = 0;   // the most bytes for a large expression, whose states are larger
 };
 
 struct SmallRegex {
   base::Result<std::shared_ptr<const Regex>> regex;
-  std::int64_t memory = 0;  // that its program and its cache can take
+  std::int64_t memory = 0;  // the bytes that the program and its cache may take
 };
 
-// It fails exactly if Regex::Compile(pattern, max_memory) does.
+// Compiles the pattern with a small cache. It fails in exactly the cases in which
+// Regex::Compile(pattern, max_memory) fails.
 SmallRegex CompileWithSmallCache(std::string_view pattern, std::int64_t max_memory,
                                  const CacheSize& cache);
 

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_GO_UNIX_TIME_H_
 #define PORTCULLIS_GO_UNIX_TIME_H_
 
-// Times that users write, as the nanoseconds since 1970 that clocks give. Pure.
+// Converts between RFC 3339 times and nanoseconds since 1970, the unit of our clocks. The functions
+// are pure.
 
 #include <cstdint>
 #include <limits>
@@ -15,7 +16,8 @@ namespace portcullis::go {
 
 inline constexpr std::int64_t kUnixSecond = 1'000'000'000;
 
-// Nothing: the text is not an RFC 3339 time between the years 1678 and 2262.
+// Returns the time in nanoseconds since 1970, or nullopt if the text is not an RFC 3339 time
+// between the years 1678 and 2262.
 inline std::optional<std::int64_t> ParseUnixNanoseconds(std::string_view text) {
   constexpr std::int64_t kMax = std::numeric_limits<std::int64_t>::max() / kUnixSecond - 1;
   const auto instant = ParseRfc3339(text, TimeRules::kStrict);
@@ -23,7 +25,7 @@ inline std::optional<std::int64_t> ParseUnixNanoseconds(std::string_view text) {
   return instant->seconds * kUnixSecond + instant->nanos;
 }
 
-// The time `duration_ns` after `now_ns`, in whole seconds and UTC.
+// Formats the time `duration_ns` after `now_ns` as RFC 3339, in whole seconds and UTC.
 inline std::string FormatTimeAfter(std::int64_t now_ns, std::int64_t duration_ns) {
   return FormatRfc3339({now_ns / kUnixSecond + duration_ns / kUnixSecond, 0, 0});
 }

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_INPUT_DUPLICATE_KEYS_H_
 #define PORTCULLIS_INPUT_DUPLICATE_KEYS_H_
 
-// What becomes of a YAML document in which a key repeats. Pure functions.
+// Handles YAML documents in which a key is repeated. The functions are pure.
 
 #include <optional>
 #include <string_view>
@@ -10,11 +10,13 @@
 
 namespace portcullis::input {
 
-// An object without a separator before it repeats every key of the one above: one mistake.
+// Replaces the list of repeated keys in `error` with a single hint, if `apiVersion` and `kind` both
+// repeat. The one real mistake is then a missing `---` between two objects.
 void ShortenRepeated(base::Error& error);
 
-// The object as kubectl reads it, if `error` is only about repeated keys; `error` then says so.
-// Nothing if that would lose a whole object.
+// If `error` is about repeated keys, returns the object as kubectl reads it, with the last value of
+// each key, and adds a hint to `error`. Returns nullopt for other errors, or if a whole object
+// would be lost.
 std::optional<doc::Value> ObjectWithLastKeys(std::string_view text, base::Arena& arena,
                                              const yaml::ReadOptions& options, base::Error& error);
 

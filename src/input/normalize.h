@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_INPUT_NORMALIZE_H_
 #define PORTCULLIS_INPUT_NORMALIZE_H_
 
-// Changes that deployment tools make to a manifest before the API server receives it. They apply to
-// Document::root; Document::written keeps the values of the file. Thread-safe.
+// Reproduces the changes that deployment tools make to a manifest before the API server receives
+// it. They apply to Document::root, while Document::written keeps the values of the file.
+// Thread-safe.
 
 #include <cstddef>
 #include <optional>
@@ -58,8 +59,9 @@ std::optional<doc::Value> RewriteScalars(const doc::Value& container, base::Aren
   return std::nullopt;
 }
 
-// kubectl sends the JSON number 2.0 as 2. Kustomize reads `yes` and `off` as strings, and turns the
-// object's own annotations into strings. Helm installs into the namespace of the release.
+// Changes the document as its deployment tool would. kubectl sends the JSON number 2.0 as 2.
+// Kustomize reads `yes` and `off` as strings, and turns the object's own annotations into strings.
+// Helm installs into the namespace of the release.
 void Normalize(Document& document, const InputFile& file, bool is_json, base::Arena& arena);
 
 }  // namespace portcullis::input

@@ -11,7 +11,7 @@
 namespace portcullis::input {
 namespace {
 
-// Pairs of a directory and its URL with a trailing slash.
+// Returns the registered clones, as pairs of a local directory and its URL with a trailing slash.
 std::vector<std::pair<std::string, std::string>>& Clones() {
   static std::vector<std::pair<std::string, std::string>> clones;
   return clones;

@@ -1,25 +1,28 @@
 #ifndef PORTCULLIS_INPUT_SOURCE_NAMES_H_
 #define PORTCULLIS_INPUT_SOURCE_NAMES_H_
 
-// The names of inputs that are not plain files: rendered output and temporary clones.
+// Builds and parses the display names of inputs that are not plain files: rendered charts and
+// kustomizations, and temporary git clones.
 
 #include <string>
 #include <string_view>
 
 namespace portcullis::input {
 
-// `SOURCE (rendered)`, or `SOURCE [RELEASE] (rendered)` for one of several forms of a source.
+// Returns `SOURCE (rendered)`. If a source is rendered differently for several releases, pass
+// `release` to get `SOURCE [RELEASE] (rendered)`.
 std::string RenderedName(std::string_view source, std::string_view release);
-// The SOURCE of such a name. Other names are returned unchanged.
+// Returns the SOURCE part of a name from RenderedName. Other names are returned unchanged.
 std::string_view RenderedSource(std::string_view name);
 
-// From now on, output names the files in `directory` as `URL//PATH`. This holds for the whole
-// process: call it before other threads start.
+// Makes all later output name the files in `directory` as `URL//PATH`. This affects the whole
+// process, so call it before other threads start.
 void NameClone(const std::string& directory, const std::string& url);
 bool HasClones();
-// The text with URLs in place of those directories.
+// Returns the text with each directory that was passed to NameClone replaced by its URL.
 std::string WithCloneUrls(std::string text);
-// The reverse, for one file name.
+// Turns a `URL//PATH` name back into the file's path in the local clone. Other names are returned
+// unchanged.
 std::string LocalPathOf(const std::string& name);
 
 }  // namespace portcullis::input

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_INPUT_TEMPLATE_NAMES_H_
 #define PORTCULLIS_INPUT_TEMPLATE_NAMES_H_
 
-// The names of files from which other tools may make manifests (docs/repository.md). Pure
-// functions.
+// Recognises the names of files from which other tools may generate manifests (docs/repository.md).
+// The functions are pure.
 
 #include <algorithm>
 #include <string_view>
@@ -15,7 +15,8 @@ inline bool HasProgramName(std::string_view path) {
   return path.ends_with(".jsonnet") || path.ends_with(".cue");
 }
 
-// Such a program, or a name like `pod.yaml.j2`.
+// Returns true for a Jsonnet or CUE file, or for the name of a manifest template such as
+// `pod.yaml.j2`.
 inline bool HasTemplateName(std::string_view path) {
   constexpr std::string_view kEndings[] = {".j2",   ".jinja",  ".jinja2",   ".tpl",
                                            ".tmpl", ".gotmpl", ".template", ".tftpl",

@@ -8,8 +8,8 @@
 
 namespace portcullis::json {
 
-// False if Parse would take more than `memory` bytes for the values of `text`. Only a long
-// text is read to find that out, and the reading stops at `memory`.
+// Returns false if Parse would need more than `memory` bytes for the values in `text`. Only a long
+// text is parsed to find that out, and parsing stops when it reaches `memory`.
 bool FitsInto(std::string_view text, std::size_t memory);
 
 }  // namespace portcullis::json

@@ -2,9 +2,9 @@
 #define PORTCULLIS_PROVIDER_NEWEST_ATTESTATION_H_
 
 // Chooses the newest of several verified attestations of one type (docs/reference/signatures.md,
-// "Where attestations come from"). Of those with signed times, the latest one stays in the running.
-// It is compared with the others by where the registry keeps them, which nobody has signed. One
-// thread.
+// "Where attestations come from"). Among the attestations with signed times, the latest wins. That
+// winner and the attestations without a time are compared by their position in the registry, which
+// is not signed. Not thread-safe.
 
 #include <cstdint>
 #include <functional>
@@ -35,7 +35,7 @@ class NewestAttestation {
   bool empty() const { return !dated_ && !undated_; }
   bool has_signed_time() const { return dated_.has_value(); }
 
-  // Empty if nothing was added.
+  // Returns the newest attestation, or nullopt if none was added.
   std::optional<Candidate> Take() && {
     if (dated_ && undated_) return ByPlace(std::move(*dated_), std::move(*undated_));
     return std::move(dated_ ? dated_ : undated_);
@@ -55,7 +55,8 @@ class NewestAttestation {
 
   static Candidate ByPlace(Candidate earlier, Candidate later) {
     if (IsStoredEarlier(later.place, earlier.place)) std::swap(earlier, later);
-    // Otherwise a third one could win although it was created before the loser.
+    // The winner inherits the loser's creation time. Otherwise a third attestation could win
+    // although it was created before the loser.
     if (!later.place.created && later.place.storage == earlier.place.storage)
       later.place.created = earlier.place.created;
     later.place.is_guessed = later.place.is_guessed || earlier.place.is_guessed ||

@@ -1,14 +1,14 @@
 #ifndef PORTCULLIS_PROVIDER_NO_REGISTRY_H_
 #define PORTCULLIS_PROVIDER_NO_REGISTRY_H_
 
-// The error of a policy that needs an image registry when there is no image provider.
+// Defines the error for a policy that needs an image registry when there is no image provider.
 
 #include <string_view>
 
 namespace portcullis::provider {
 
-// It passes through CEL and JMESPath, whose errors are only text and may be wrapped in other
-// text. Code that writes it and code that looks for it share this constant.
+// This error passes through CEL and JMESPath, whose errors are only text and may be wrapped in
+// other text. So the code that writes it and the code that looks for it share this constant.
 inline constexpr std::string_view kNoRegistry = "no registry access in offline mode";
 
 }  // namespace portcullis::provider

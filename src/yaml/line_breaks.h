@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_YAML_LINE_BREAKS_H_
 #define PORTCULLIS_YAML_LINE_BREAKS_H_
 
-// Where the YAML parser ends a line: at LF, but also at CR, NEL, LS and PS (YAML 1.1, section 5.4).
-// Code that looks at a text without parsing it must agree, or it takes an object for the rest of a
-// comment. Pure functions.
+// Splits text into lines as the YAML parser does: at LF, but also at CR, NEL, LS and PS (YAML 1.1,
+// section 5.4). Code that scans a text without parsing it must use the same breaks, or it may
+// mistake an object for the rest of a comment. All functions are pure.
 
 #include <string>
 #include <string_view>
@@ -13,10 +13,10 @@ namespace portcullis::yaml {
 // Removes the first line and its break from `text`, and returns the line.
 std::string_view TakeLine(std::string_view& text);
 
-// Whether some line is neither blank nor a comment.
+// Returns true if some line is neither blank nor a comment.
 bool HasContent(std::string_view text);
 
-// The text with an LF at the end of each line, in place of its break.
+// Returns the text with every line ending in LF, whatever its original line break was.
 std::string WithLineFeeds(std::string_view text);
 
 }  // namespace portcullis::yaml

@@ -9,7 +9,8 @@
 
 namespace portcullis::yaml {
 
-// Like Parse, but the last of equal keys counts even with `options.strict`. `text` is UTF-8.
+// Works like Parse, but the last value of a repeated key wins, even with `options.strict`. `text`
+// must be UTF-8.
 base::Result<doc::Value> ParseKeepingLastKeys(std::string_view text, base::Arena& arena,
                                               const ReadOptions& options);
 
