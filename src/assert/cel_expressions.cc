@@ -54,7 +54,8 @@ base::Result<doc::Value> EvaluateCel(std::string_view text, const doc::Value& ob
   if (result.is_error()) return failed(cel::ErrorMessage(result));
   doc::Value plain;
   if (std::string error; !cel::ToNative(arena, result, plain, error)) return failed(error);
-  return doc::DeepCopy(arena, plain);  // constants belong to the program
+  // The result may point to the program's constants, so it is copied.
+  return doc::DeepCopy(arena, plain);
 }
 
 }  // namespace portcullis::assertion

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_ASSERT_CEL_EXPRESSIONS_H_
 #define PORTCULLIS_ASSERT_CEL_EXPRESSIONS_H_
 
-// The CEL expressions of an assertion tree, as Kyverno 1.20 writes them
-// (docs/reference/test-files.md, "Checks"). Pure functions, thread-safe.
+// Evaluates the CEL expressions in an assertion tree, in the syntax of Kyverno 1.20
+// (docs/reference/test-files.md, "Checks"). The functions are pure and thread-safe.
 
 #include <string_view>
 
@@ -12,11 +12,13 @@
 
 namespace portcullis::assertion {
 
-// Whether the text uses `object` or `bindings` as a variable. It need not be valid CEL: if a
-// mistyped expression were read as JMESPath, both variables would be null without any error.
+// Returns true if the text uses `object` or `bindings` as a variable, even if it is not valid CEL.
+// If a mistyped CEL expression were read as JMESPath instead, both variables would be null without
+// any error.
 bool ReadsCelVariable(std::string_view text);
 
-// `bindings` is a map. The result lives in `arena`.
+// Evaluates the expression with the variables `object` and `bindings`, which must be a map. The
+// result lives in `arena`.
 base::Result<doc::Value> EvaluateCel(std::string_view text, const doc::Value& object,
                                      const doc::Value& bindings, base::Arena& arena);
 

@@ -17,7 +17,8 @@ namespace {
 
 using Octets = std::vector<unsigned char>;
 
-// A stored text is the nonce, the tag and the ciphertext.
+// An encrypted text consists of the nonce, the authentication tag and the ciphertext, in that
+// order.
 constexpr int kNonceSize = 12;
 constexpr int kTagSize = 16;
 constexpr int kPreambleSize = kNonceSize + kTagSize;

@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_JMESPATH_SHARED_EXPRESSIONS_H_
 #define PORTCULLIS_JMESPATH_SHARED_EXPRESSIONS_H_
 
-// While one of these objects exists, Expression::Parse compiles each text only once on this thread.
-// A policy often repeats an expression, and so do its checks and its rules for Pod controllers.
-// If several objects exist, the outermost one keeps the expressions.
+// While a SharedExpressions object exists, Expression::Parse compiles each distinct text only once
+// on this thread. A policy often repeats an expression, as do its load-time checks and the rules
+// generated for Pod controllers. If these objects are nested, the outermost one holds the cache.
 
 #include <string_view>
 #include <unordered_map>
@@ -21,7 +21,8 @@ class SharedExpressions {
 
  private:
   friend class Expression;
-  std::unordered_map<std::string_view, Expression> by_text_;  // each key views its expression
+  // Each key points into the text of its own expression.
+  std::unordered_map<std::string_view, Expression> by_text_;
 };
 
 }  // namespace portcullis::jmespath

@@ -48,7 +48,8 @@ class SelectorReader {
     return Take(")") && Add(key, word == "in" ? "In" : "NotIn", values);
   }
 
-  // Always true.
+  // Adds a requirement to `matchExpressions`. It always returns true, so that callers can chain it
+  // with `&&`.
   bool Add(std::string_view key, std::string_view op, doc::ListBuilder& values) {
     doc::MapBuilder expression;
     expression.Set("key", doc::Value::String(key));

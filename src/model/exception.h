@@ -1,11 +1,11 @@
 #ifndef PORTCULLIS_MODEL_EXCEPTION_H_
 #define PORTCULLIS_MODEL_EXCEPTION_H_
 
-// A PolicyException of either API group as a plain struct: which policies it names, when it ends
-// and which containers it is for (docs/exceptions.md). Its conditions stay documents.
+// Decodes a PolicyException of either API group into a plain struct: which policies it names, when
+// it expires and which containers it is for (docs/exceptions.md). Its conditions are not decoded.
 //
-// Decoding never fails; the loaders report what is wrong. The result borrows from the document.
-// Pure functions.
+// Decoding never fails, because the loaders report what is wrong. The result borrows from the
+// document. All functions are pure.
 
 #include <optional>
 #include <string>
@@ -17,44 +17,47 @@
 
 namespace portcullis::model {
 
-// "[NAME=]IMAGE, ..." and "NAMESPACE, ...".
+// The values of these two annotations are lists, in the forms "[NAME=]IMAGE, ..." and "NAMESPACE,
+// ..." respectively.
 inline constexpr std::string_view kContainersAnnotation = "portcullis/containers";
 inline constexpr std::string_view kNamespacesAnnotation = "portcullis/namespaces";
-// An exception for containers writes this before the names of its policies. No policy can have such
-// a name, so an engine that does not know these exceptions applies them to nothing.
+// An exception for individual containers puts this prefix before the names of its policies. No
+// policy can have such a name, so an engine that does not support these exceptions applies them to
+// nothing.
 inline constexpr std::string_view kContainersPrefix = "containers:";
-// An object of any kind may have this label.
+// This label gives an object of any kind a time to live.
 inline constexpr std::string_view kTtlLabel = "cleanup.kyverno.io/ttl";
 
 struct PolicyId {
   std::string_view kind;
-  std::string_view ns;  // only that of a classic Policy counts
+  std::string_view ns;  // compared only for the namespaced kind `Policy`
   std::string_view name;
 
   static PolicyId Of(const doc::Value& policy);
 };
 
 struct PolicyReference {
-  doc::Value item;           // of `spec.exceptions` or `spec.policyRefs`
-  bool is_classic = false;   // it is of the first
-  std::string_view written;  // the policy's name as it stands there
-  // kContainersPrefix is missing from an exception for containers, or stands in another one.
+  doc::Value item;           // an item of `spec.exceptions` or `spec.policyRefs`
+  bool is_classic = false;   // true for an item of `spec.exceptions`
+  std::string_view written;  // the policy's name as written, with any prefix
+  // True if an exception for containers lacks kContainersPrefix, or if any other exception has it.
   bool has_wrong_prefix = false;
-  std::string_view name;           // without the prefix; empty if that is wrong
-  std::string_view kind;           // empty if it is classic
-  std::vector<std::string> rules;  // with wildcards; only if it is classic
+  // The policy's name without the prefix. It is empty if `has_wrong_prefix` is true.
+  std::string_view name;
+  std::string_view kind;           // the policy's kind; empty if `is_classic`
+  std::vector<std::string> rules;  // rule name patterns; set only if `is_classic`
 
   bool Names(const PolicyId& policy) const;
 };
 
 struct Exception {
-  std::vector<PolicyReference> references;  // the classic ones first
+  std::vector<PolicyReference> references;  // `spec.exceptions`, then `spec.policyRefs`
 
-  std::string_view expires_at;        // as written
-  std::optional<go::Instant> expiry;  // unless that is empty or no time
+  std::string_view expires_at;        // `spec.expiresAt` as written
+  std::optional<go::Instant> expiry;  // the parsed `expires_at`, if it is a valid time
   bool has_time_to_live = false;
 
-  // The texts of the two annotations.
+  // The values of the annotations `portcullis/containers` and `portcullis/namespaces`.
   std::optional<std::string_view> containers;
   std::optional<std::string_view> namespaces;
 

@@ -15,23 +15,25 @@ bool IsEmpty(const Value& value) {
   return (value.is_string() || value.is_list() || value.is_map()) && value.size() == 0;
 }
 
-// Set unless it is missing or null.
+// Returns the member `name` of `owner`. The result is unset if the member is missing or null.
 Field Present(const Field& owner, std::string_view name) {
   const Value* value = doc::Member(owner.value, name);
   if (value == nullptr) return {};
   if (owner.path.empty()) return {*value, std::string(name)};
-  // Each of thousands of nested loops keeps its path, so the middle of a long path is left out.
+  // A policy may have thousands of nested loops, each of which stores its path, so the middle of a
+  // long path is left out.
   return {*value, base::Shortened(owner.path, base::kLongestShownPath).append(".").append(name)};
 }
 
-// Set unless it is missing, null or empty.
+// Returns the member `name` of `owner`. The result is unset if the member is missing, null or
+// empty.
 Field Filled(const Field& owner, std::string_view name) {
   Field out = Present(owner, name);
   return IsEmpty(out.value) ? Field() : std::move(out);
 }
 
-// Go clients write the bodies that a rule lacks as `mutate: {}` and
-// `generate: {clone: {}, cloneList: {}}`.
+// Returns a rule's body, such as `mutate`, or an unset Field if it has no content. Go clients write
+// the bodies that a rule lacks as `mutate: {}` and `generate: {clone: {}, cloneList: {}}`.
 Field Body(const Field& rule, std::string_view name) {
   const auto is_unset = [](const doc::MapEntry& entry) {
     const std::string_view key = entry.key.as_string();
@@ -51,7 +53,8 @@ std::vector<Field> ItemsOf(const Field& list) {
   return out;
 }
 
-// An empty `foreach` counts in a body, where it leaves nothing to do, but not in a loop.
+// Returns the `foreach` of `owner`. An empty list is set directly below `validate`, `mutate` or
+// `generate`, where it leaves the rule nothing to do. Inside another loop it counts as unset.
 Field LoopsOf(const Field& owner, bool is_loop) {
   Field out = Present(owner, field::kForeach);
   return is_loop && out.items().empty() ? Field() : std::move(out);
@@ -111,7 +114,8 @@ Change DecodeChange(const Field& place, bool is_loop) {
   const Field loops = LoopsOf(place, is_loop);
   for (const Field& loop : ItemsOf(loops)) out.loops.push_back(DecodeChange(loop, true));
   out.form = loops ? kLoops : out.merge ? kMerge : out.json_patch ? kJsonPatch : kNone;
-  // A merge puts what it adds in front, so the last element has to come first.
+  // A strategic merge puts new list items in front, so by default its loop starts at the last
+  // element to keep their order.
   const std::string_view order = place.value.StringAt("order");
   out.descends = order.empty() ? static_cast<bool>(out.merge) : order == "Descending";
   return out;
@@ -132,7 +136,8 @@ Actions ActionsOfCheck(const Field& check) {
   return {Filled(check, field::kFailureAction), Filled(check, "failureActionOverrides")};
 }
 
-// A rule with several bodies is invalid. The body that may have generated objects comes first.
+// Returns the rule's type. A rule with several bodies is invalid. `generate` then takes priority,
+// because the rule may have generated objects earlier.
 RuleType TypeOf(const Rule& rule, bool has_targets) {
   if (rule.generate) return RuleType::kGenerate;
   if (!rule.images.empty()) return RuleType::kVerifyImages;
@@ -141,7 +146,7 @@ RuleType TypeOf(const Rule& rule, bool has_targets) {
 }
 
 Field SwitchedOffBy(const Rule& rule) {
-  // None of no conditions holds.
+  // An empty `any` list of preconditions is never satisfied, so it also turns the rule off.
   for (const Field& one :
        {Present(rule.preconditions, "any"), Present(rule.mutate, field::kTargets),
         LoopsOf(rule.mutate, false), LoopsOf(rule.generate, false), rule.validate.foreach,

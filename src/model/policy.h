@@ -1,16 +1,17 @@
 #ifndef PORTCULLIS_MODEL_POLICY_H_
 #define PORTCULLIS_MODEL_POLICY_H_
 
-// A ClusterPolicy or Policy as plain structs. The decoder alone says which fields are set, and what
-// an empty one means. It follows Kyverno's Go types, in which an empty list is often not a missing
-// one (docs/classic.md, "Empty fields").
+// Decodes a ClusterPolicy or Policy into plain structs. Only this decoder decides which fields are
+// set, and what an empty field means. It follows Kyverno's Go types, in which an empty list often
+// differs from a missing one (docs/classic.md, "Empty fields").
 //
 //   const model::Rule rule = model::DecodeRule(written);
 //   if (rule.type == model::RuleType::kMutate && rule.mutate.merge) Use(rule.mutate.merge.value);
 //
-// Decoding never fails, because an invalid policy also needs webhooks and a stand-in. So a rule
-// keeps every body and form that it has, and `type` and `form` say which one counts. Patterns,
-// patches, conditions and match blocks stay documents, which are borrowed. Pure functions.
+// Decoding never fails, because an invalid policy also needs webhooks and a placeholder in the
+// policy set. So a rule keeps every body (`validate`, `mutate`, ...) and form (`pattern`, `deny`,
+// ...) that it has, and `type` and `form` say which one is used. Patterns, patches, conditions and
+// match blocks are not decoded, and are borrowed from the document. All functions are pure.
 
 #include <cstdint>
 #include <span>
@@ -22,15 +23,17 @@
 
 namespace portcullis::model {
 
-// A field or a list item, and where it is written.
+// A field or a list item of a policy, together with its path.
 struct Field {
-  doc::Value value;  // null if it is not set
-  std::string path;  // from the rule, or from the spec for a setting: "validate.foreach[0].deny"
+  doc::Value value;  // null if the field is not set
+  // The path from the rule, such as "validate.foreach[0].deny". For a policy-wide setting, it
+  // starts at the spec.
+  std::string path;
 
   explicit operator bool() const { return !value.is_null(); }
-  // The last step of the path: "deny", or "foreach[0]".
+  // Returns the last step of the path, such as "deny" or "foreach[0]".
   std::string name() const { return path.substr(path.rfind('.') + 1); }
-  // Both are empty if the value has another type.
+  // These two accessors return an empty result if the value has another type.
   std::string_view text() const { return value.is_string() ? value.as_string() : ""; }
   std::span<const doc::Value> items() const {
     return value.is_list() ? value.as_list() : std::span<const doc::Value>();
@@ -38,10 +41,11 @@ struct Field {
 };
 
 enum class Action : std::uint8_t { kAudit, kEnforce };
-// Everything but "Enforce" and "enforce" is Audit.
+// Parses a failure action. Every text other than "Enforce" and "enforce" means Audit.
 Action ParseAction(std::string_view text);
 
-// What a policy, a `validate` or an entry of `verifyImages` says about violations.
+// The failure action (Audit or Enforce) that a policy, a `validate` block or an entry of
+// `verifyImages` declares, with its overrides.
 struct Actions {
   Field declared;
   Field overrides;  // a list of actions for some namespaces
@@ -49,7 +53,7 @@ struct Actions {
   Action action() const { return ParseAction(declared.text()); }
 };
 
-// `validate`, or one of its loops.
+// A rule's `validate` block, or one of its `foreach` entries.
 struct Check : Field {
   enum class Form : std::uint8_t {
     kNone,
@@ -61,31 +65,32 @@ struct Check : Field {
     kAnyPattern,
     kLoops,
   };
-  Form form = Form::kNone;  // the one that is evaluated
-  int forms = 0;            // how many are written; Kyverno accepts exactly one
+  Form form = Form::kNone;  // the form that is evaluated
+  int forms = 0;            // the number of forms written; Kyverno requires exactly one
   Field manifests, pod_security, cel, deny, pattern, any_pattern, foreach;
-  Field assertion;  // Kyverno no longer evaluates it
+  Field assertion;  // `assert`, which Kyverno no longer evaluates
   std::vector<Check> loops;
 
   bool is_pattern() const { return form == Form::kPattern || form == Form::kAnyPattern; }
 };
 
-// `mutate`, or one of its loops.
+// A rule's `mutate` block, or one of its `foreach` entries.
 struct Change : Field {
   enum class Form : std::uint8_t { kNone, kLoops, kMerge, kJsonPatch };
-  Form form = Form::kNone;  // the one that is applied
+  Form form = Form::kNone;  // the form that is applied
   Field merge, json_patch;
   std::vector<Change> loops;
-  bool descends = false;  // as a loop, it starts at the last element
+  bool descends = false;  // true if this `foreach` entry starts at the last element
 };
 
-// `generate`, or one of its loops.
+// A rule's `generate` block, or one of its `foreach` entries.
 struct Generation : Field {
   Field data, clone, clone_list;
   bool has_loops = false;  // true even if `foreach` is empty; the rule then generates nothing
   std::vector<Generation> loops;
 
-  // What describes the generated objects: the loops, or else this.
+  // Returns the parts that describe generated objects: the `foreach` entries, or this block itself
+  // if it has no `foreach`.
   std::span<const Generation> parts() const {
     return has_loops ? std::span<const Generation>(loops) : std::span(this, 1);
   }
@@ -108,24 +113,29 @@ struct Rule {
   doc::Value written;
   std::string_view name;
   RuleType type = RuleType::kValidate;
-  Field preconditions;  // set even if empty: the rule then tolerates no existing violation
+  // Set even if it is empty, because a rule with `preconditions` tolerates no existing violation.
+  Field preconditions;
   Check validate;
   Change mutate;
   std::vector<Field> targets;
   Generation generate;
   std::vector<ImageCheck> images;
-  Actions actions;        // of `validate`, or of the strictest entry of `images` that declares one
-  Field switched_off_by;  // an empty field, such as `targets: []`, that leaves it nothing to do
+  // The actions of `validate`, or of the strictest entry of `images` that declares an action.
+  Actions actions;
+  // An empty field, such as `targets: []`, that leaves the rule with nothing to do.
+  Field switched_off_by;
 
-  // Kyverno accepts exactly one.
+  // Returns how many of `validate`, `mutate`, `generate` and `verifyImages` the rule has. Kyverno
+  // requires exactly one.
   int bodies() const;
-  // Whether it judges requests.
+  // Returns true if the rule validates requests or verifies their images.
   bool validates() const { return validate || !images.empty(); }
-  // Whether it writes other objects, after the request has been admitted.
+  // Returns true if the rule writes other objects after the request has been admitted.
   bool runs_later() const {
     return type == RuleType::kGenerate || type == RuleType::kMutateExisting;
   }
-  // The parts that can have a `context`: the rule, its loops at any depth, and its targets.
+  // Returns the parts that can have a `context`: the rule, its `foreach` entries at any depth, and
+  // its targets.
   std::vector<doc::Value> Scopes() const;
 };
 
@@ -133,11 +143,12 @@ struct Settings {
   Actions actions;
   bool ignores_errors = false;  // failurePolicy: Ignore
 
-  // The action that a rule or else its policy declares, whatever the overrides say.
+  // Returns the action that the rule declares, or else that of its policy. Namespace overrides are
+  // ignored.
   Action DeclaredAction(const Actions& of_rule) const {
     return (of_rule.declared ? of_rule : actions).action();
   }
-  // False if the rule only audits, in every namespace.
+  // Returns false if the rule only audits in every namespace.
   bool MayEnforce(const Actions& of_rule) const;
 };
 
@@ -150,7 +161,8 @@ Policy DecodePolicy(const doc::Value& spec);
 Settings DecodeSettings(const doc::Value& spec);
 Rule DecodeRule(const doc::Value& rule);
 
-// The `cloneList` of a Generation whose variables have been filled in. An empty map if it has none.
+// Returns the `cloneList` of a `generate` block whose variables have been substituted, or an empty
+// map if it has none.
 doc::Value CloneListOf(const doc::Value& generation);
 
 }  // namespace portcullis::model

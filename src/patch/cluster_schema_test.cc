@@ -1,4 +1,4 @@
-// Merges with schemas that a cluster publishes, and without them.
+// Tests merging with the schemas that a cluster publishes, and without any schema.
 
 #include <gtest/gtest.h>
 
@@ -25,7 +25,7 @@ class ClusterSchemaMerge : public testing::Test {
     return result.ok() ? json::ToString(result.value) : result.error;
   }
 
-  // The kind Thing, whose field `f` has this schema.
+  // Returns an OpenAPI document with the kind Thing, whose field `f` has the given schema.
   base::Result<std::shared_ptr<const schema::OpenApiDocument>> Publish(const std::string& field) {
     return schema::OpenApiDocument::Read(Parse(R"({"components":{"schemas":{
       "Thing":{"type":"object","properties":{"f":)" +

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_PATCH_UNDECLARED_FIELDS_H_
 #define PORTCULLIS_PATCH_UNDECLARED_FIELDS_H_
 
-// An API server that is newer than our tables sends fields that they do not declare. Defaulting
-// drops those, and the webhook's patch would then remove them. Pure function.
+// Preserves the fields that our built-in schemas do not declare, which a newer API server may send.
+// Defaulting drops those fields, and the webhook's patch would then remove them. The function is
+// pure.
 
 #include "base/arena.h"
 #include "doc/value.h"
@@ -10,8 +11,9 @@
 
 namespace portcullis::patch {
 
-// `defaulted`, with the undeclared fields of `written`. A struct that has one gets no further
-// fields, because its defaults may depend on it: a volume of a new type must not get `emptyDir`.
+// Returns `defaulted` with the undeclared fields of `written` restored. A struct that has such a
+// field gets no defaulted fields, because they may depend on it: a volume of a new type must not
+// get `emptyDir`.
 doc::Value KeepUndeclaredFields(base::Arena& arena, const schema::Schema& schema,
                                 const doc::Value& written, const doc::Value& defaulted);
 

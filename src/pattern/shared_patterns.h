@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_PATTERN_SHARED_PATTERNS_H_
 #define PORTCULLIS_PATTERN_SHARED_PATTERNS_H_
 
-// Compiles the patterns of one policy. The pattern of a rule for Pod controllers is the author's
-// own, wrapped as `spec: {template: PATTERN}`, so it can use the nodes that the author's rule has.
-// One thread.
+// Compiles the patterns of one policy, and shares compiled nodes between them. A rule generated for
+// Pod controllers wraps the original pattern as `spec: {template: PATTERN}`, so it can reuse the
+// original rule's nodes. Not thread-safe.
 
 #include "base/arena.h"
 #include "doc/value.h"
@@ -17,7 +17,7 @@ class SharedPatterns {
   // The matchers live in `arena`, and do not need this object.
   explicit SharedPatterns(base::Arena& arena) : arena_(arena) {}
 
-  // As Matcher::Compile.
+  // Works like Matcher::Compile, but reuses the nodes of patterns that were compiled earlier.
   const Matcher* Compile(const doc::Value& pattern) {
     const CompiledTree tree = CompileTree(pattern, arena_, &known_);
     if (pattern.is_map() && pattern.size() != 0) known_.emplace(pattern.bits(), tree);

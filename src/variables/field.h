@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_VARIABLES_FIELD_H_
 #define PORTCULLIS_VARIABLES_FIELD_H_
 
-// The field of the object that `{{@}}` means. A field points to its parent, so all variables below
-// one key share that key. Internal to this folder. Never changes, and is shared by threads.
+// Represents the path of the object's field that `{{@}}` refers to. Each Field points to its
+// parent, so all variables below one key share that key's node. It is internal to this directory,
+// immutable, and shared by threads.
 
 #include <cstddef>
 #include <cstdint>
@@ -12,14 +13,14 @@
 namespace portcullis::variables {
 
 struct Field;
-// Null: the object itself.
+// A null pointer stands for the whole object.
 using SharedField = std::shared_ptr<const Field>;
 
 struct Field {
   SharedField parent;
   std::string_view key;     // borrowed from the policy
-  std::int64_t index = -1;  // of a list's item; -1 for a map's entry
-  std::size_t length = 0;   // of the whole path: its keys, and a byte for each step
+  std::int64_t index = -1;  // the index of a list item; -1 for a map entry
+  std::size_t length = 0;   // The length of the whole path: its keys, plus one byte for each step.
 };
 
 inline SharedField FieldBelow(const SharedField& parent, std::string_view key, std::int64_t index) {

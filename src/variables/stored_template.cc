@@ -60,7 +60,8 @@ Filling StoredTemplate::Render(std::string_view text, const SharedField& place) 
         return Fail({"failed to resolve ", filling.expression, ": ", filling.error});
       const auto spliced = SplicedText(filling.value, kMaxTextSize, arena_);
       if (!spliced) return Fail({kTooLong});
-      // The value may be a literal of the expression, which ends with this block.
+      // Copy the text, because it may point to a literal in `hole`, which is destroyed at the end
+      // of this block.
       pieces.push_back(arena_.CopyString(*spliced));
     }
     size += pieces.back().size();
@@ -85,7 +86,7 @@ std::string_view StoredTemplate::Spend(std::size_t bytes) {
   outermost_->bytes_ += bytes;
   if (++outermost_->uses_ > kMostTemplateUses) return "one variable uses more than 1000 templates";
   if (outermost_->bytes_ > kMaxTextSize) return "one variable uses more than 1 MiB of templates";
-  // The text is compiled at each use, so it counts against the policy's steps.
+  // The template is compiled at each use, so its size counts against the policy's step limit.
   return scope_.host().Spend(static_cast<std::uint32_t>(bytes));
 }
 

@@ -1,12 +1,12 @@
 #ifndef PORTCULLIS_VARIABLES_STORED_TEMPLATE_H_
 #define PORTCULLIS_VARIABLES_STORED_TEMPLATE_H_
 
-// A value of a ConfigMap whose `{{ }}` variables are filled in (docs/variables.md, "Templates in a
-// ConfigMap"). With `host: "{{ request.namespace }}.example.com"`, the string
-// `https://{{ settings.data.host }}/` becomes `https://shop.example.com/`.
+// Substitutes the `{{ }}` variables in a ConfigMap's value (docs/variables.md, "Templates in a
+// ConfigMap"). With `host: "{{ request.namespace }}.example.com"`, the string `https://{{
+// settings.data.host }}/` becomes `https://shop.example.com/`.
 //
-// Only the stored text is scanned for variables. Their values are data, and so is the result.
-// One object renders one value in one thread, and borrows its arguments.
+// Only the stored text is scanned for variables. Their values and the result are never scanned
+// again. A StoredTemplate renders one value on one thread, and borrows its arguments.
 
 #include <cstddef>
 #include <initializer_list>
@@ -19,12 +19,13 @@
 
 namespace portcullis::variables {
 
-// Whether the expression is exactly `ENTRY.data.KEY`. Any of the three names may be quoted.
+// Returns true if the expression is exactly `ENTRY.data.KEY`. Any of the three names may be quoted.
 bool IsPlainDataKey(const jmespath::Expression& expression);
 
 class StoredTemplate {
  public:
-  // `name` is the expression that reads `key`, and `view` is where that expression stands.
+  // `name` is the text of the expression that reads `key`, and `view` is the scope in which that
+  // expression is evaluated.
   StoredTemplate(const jmespath::KeyPath& key, std::string_view name, ScopeView& view,
                  base::Arena& arena)
       : key_(key),
@@ -36,13 +37,15 @@ class StoredTemplate {
   StoredTemplate(const StoredTemplate&) = delete;
   StoredTemplate& operator=(const StoredTemplate&) = delete;
 
-  // `place` is the field of the object that `{{@}}` means.
+  // Substitutes the variables in `text`. `place` is the field of the object that `{{@}}` refers to.
   Filling Render(std::string_view text, const SharedField& place);
 
  private:
-  // Why this template cannot be used by the chain that leads to it; empty if it can.
+  // Returns an error message if this template uses itself or is nested too deeply, and otherwise an
+  // empty string.
   std::string_view ChainProblem() const;
-  // Counts a use of `bytes` against the limits. Returns the limit that is exceeded, or nothing.
+  // Counts one use of a template of `bytes` bytes. Returns an error message if a limit is exceeded,
+  // and otherwise an empty string.
   std::string_view Spend(std::size_t bytes);
   Filling Fail(std::initializer_list<std::string_view> why);
 
@@ -53,8 +56,8 @@ class StoredTemplate {
   const StoredTemplate* user_;  // the template that names this one; null if the policy does
   StoredTemplate* outermost_;   // the template that the policy names
 
-  std::size_t memory_ = 0;  // on the heap, for this template and those that lead to it
-  // The outermost template keeps these for itself and for all that it uses.
+  std::size_t memory_ = 0;  // the heap bytes of this template and those that enclose it
+  // Only the outermost template uses these members. They cover it and all its nested templates.
   std::size_t uses_ = 0;
   std::size_t bytes_ = 0;
   std::string_view first_error_;

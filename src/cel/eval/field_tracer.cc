@@ -34,8 +34,9 @@ bool IsFieldInside(const doc::Path& inner, const doc::Path& outer) {
   return inner.size() > outer.size() && std::equal(outer.begin(), outer.end(), inner.begin());
 }
 
-// How likely the user has to edit this field, of several that a condition reads. A field of a list
-// item ranks highest. The kind, name and namespace usually only select objects.
+// Ranks the fields that a condition reads by how likely the user has to edit them. A field of a
+// list item ranks highest. The kind, name and namespace rank lowest, because they usually only
+// select objects.
 std::ptrdiff_t RankOfField(const doc::Path& path) {
   if (path.empty()) return 0;
   const bool is_name = path.size() == 2 && path[0].key == "metadata" &&
@@ -50,7 +51,8 @@ doc::Path BetterField(doc::Path preferred, doc::Path other) {
   return preferred;
 }
 
-// Finds `part` in a value, or in its lists down to `depth`, and adds the indexes to `steps`.
+// Returns true if `part` equals `value`, or an item of it in at most `depth` nested lists. It
+// appends the indexes that lead there to `steps`.
 bool FindEqualItem(const Value& value, const Value& part, int depth, doc::Path& steps) {
   if (doc::DataEqual(WithoutOptional(value), WithoutOptional(part))) return true;
   for (std::size_t i = 0; depth > 0 && value.is_list() && i < value.size(); ++i) {
@@ -63,15 +65,16 @@ bool FindEqualItem(const Value& value, const Value& part, int depth, doc::Path& 
 
 }  // namespace
 
-// What one search carries through all variables.
+// The state that one search shares across all the policy variables that it follows.
 struct TracingState {
   int nodes_left = 5000;
   int depth_left = 200;
-  bool counts_items = false;  // see FieldOfComparison
+  bool counts_items = false;  // True inside a comparison of non-zero counts. See FieldOfComparison.
 };
 
-// Each function named FieldOf answers one question: which field of the object gives the value of
-// this node, or the part of that value at `steps`? The empty path means that no field does.
+// Each method whose name starts with FieldOf returns the field of the object that a node's value
+// comes from. If `steps` is given, it traces only that part of the value. An empty path means that
+// the value comes from no field.
 class FieldTracer {
  public:
   static doc::Path Run(const Program& program, doc::PathView steps, const FieldQuery& query,
@@ -83,7 +86,7 @@ class FieldTracer {
   }
 
  private:
-  // Where the value of a loop variable, or of a name from cel.bind(), comes from.
+  // Records where the value of a loop variable, or of a name from cel.bind(), comes from.
   struct Origin {
     NodeId node = 0;
     doc::Path steps;
@@ -134,7 +137,7 @@ class FieldTracer {
         return FieldOfOptional(Operands(node)[0], Operands(node)[1], steps);
       case Op::kFold:
         return FieldOfLoop(plan_.folds[node.a], steps);
-      case Op::kBlock:  // only the conformance tests have these
+      case Op::kBlock:  // Only the CEL conformance tests use blocks.
         return {};
       default:
         return FieldOfCall(id, steps);
@@ -180,7 +183,8 @@ class FieldTracer {
     return Run(*definition, doc::PathView(steps).subspan(1), query_, state_);
   }
 
-  // The origin may have loops of its own, which must not disturb those that are running.
+  // Traces a local variable to the expression that it came from. That expression may have loops of
+  // its own, so the variables of the running loops are saved and restored.
   doc::Path FieldOfLocal(std::uint32_t slot, doc::PathView steps) {
     const std::vector<Evaluator::Slot> locals(evaluator_.locals_,
                                               evaluator_.locals_ + plan_.local_count);
@@ -195,12 +199,14 @@ class FieldTracer {
     for (const NodeId term : Operands(node)) {
       if (Is(term, node.op == Op::kOr)) return FieldOf(term);
     }
-    // All terms were needed. Guards usually come first, and the requirement last.
+    // No single term decided the result. On a tie, prefer the last term, because guards usually
+    // come first and the requirement last.
     std::vector<doc::Path> fields;
     doc::Path best;
     for (const NodeId term : Operands(node))
       best = BetterField(fields.emplace_back(FieldOf(term)), std::move(best));
-    // `has(v.secret) || has(v.configMap)` is about the volume that lacks both.
+    // If the terms test absent sibling fields, blame their parent. For example, `has(v.secret) ||
+    // has(v.configMap)` blames the volume that lacks both.
     const auto is_absent_sibling = [&](const doc::Path& other) {
       return other.size() == best.size() && CommonParent(other, best).size() + 1 == best.size() &&
              !Exists(other);
@@ -210,8 +216,8 @@ class FieldTracer {
     return best;
   }
 
-  // `size(list.filter(...)) == 0` objects to the items that the filter keeps. With another number
-  // there may be too few of them, so the answer is the list.
+  // Traces a comparison. `size(list.filter(...)) == 0` blames an item that the filter keeps. If two
+  // non-zero numbers are compared, there may be too few items, so the whole list is blamed.
   doc::Path FieldOfComparison(NodeId id) {
     const bool counts = std::ranges::all_of(Operands(plan_.nodes[id]), [this](NodeId operand) {
       const Value value = ValueOf(operand);
@@ -233,7 +239,8 @@ class FieldTracer {
     return BetterField(std::move(field), FieldOf(collection, steps));
   }
 
-  // `optional.orValue(fallback)`. With a constant fallback, the answer is the absent field.
+  // Traces `optional.orValue(fallback)`. If the optional is empty and the fallback is a constant,
+  // the absent field is blamed.
   doc::Path FieldOfOptional(NodeId optional, NodeId fallback, doc::PathView steps) {
     if (ValueOf(optional).is_null()) {
       if (doc::Path field = FieldOf(fallback, steps); !field.empty()) return field;
@@ -241,11 +248,12 @@ class FieldTracer {
     return FieldOf(optional, steps);
   }
 
-  // Also for operators, and for literals of lists and maps.
+  // Traces a function call, an operator, or a list or map literal.
   doc::Path FieldOfCall(NodeId id, doc::PathView steps) {
     const std::span<const NodeId> operands = Operands(plan_.nodes[id]);
     if (!steps.empty() && !operands.empty()) {
-      // dyn() passes a whole operand on. `+`, flatten() and sort() pass on the items of theirs.
+      // Look for the wanted part in the operands. dyn() returns its operand unchanged, and `+`,
+      // flatten() and sort() return their operands' items.
       constexpr int kNestedLists = 3;
       const Value whole = ValueOf(id);
       const Value* part = doc::Lookup(whole, steps.first(1));
@@ -278,7 +286,8 @@ class FieldTracer {
     if (fold.two_variables) Bind(fold.iter2, item, origin);
   }
 
-  // The field of `body` for the bound item, or else the item itself.
+  // Traces the loop's `body` for the current item. If that gives no field, it traces the item
+  // itself.
   doc::Path FieldOfItem(const Fold& fold, NodeId body, doc::PathView steps = {}) {
     doc::Path field = FieldOf(body, steps);
     if (field.empty()) field = FieldOfLocal(fold.iter, {});
@@ -293,7 +302,8 @@ class FieldTracer {
       Bind(fold.accu, evaluator_.Eval(fold.init), {fold.init, {}});  // cel.bind()
       return FieldOf(fold.result, steps);
     }
-    // One item of the result of map() or filter() is wanted, or the first that decides the loop.
+    // If `steps` selects an item of the result of map() or filter(), trace that item. Otherwise
+    // trace the first item that decides the loop.
     const bool wants_item =
         fold.kind == Fold::Kind::kAppend && !steps.empty() && steps[0].is_index();
     if (state_.counts_items && !wants_item) return FieldOfAllItems(fold, range);
@@ -307,8 +317,8 @@ class FieldTracer {
     return FieldOfAllItems(fold, range);
   }
 
-  // No single item has decided. A loop over containers then gives their list, and a loop over
-  // allowed values gives the field that it compares with them.
+  // Traces a loop whose result no single item has decided. A loop over containers blames their
+  // list. A loop over allowed values blames the field that it compares with them.
   doc::Path FieldOfAllItems(const Fold& fold, const Value& range) {
     constexpr std::size_t kSample = 3;
     const NodeId body = fold.predicate != 0 ? fold.predicate : fold.item;
@@ -323,7 +333,7 @@ class FieldTracer {
       BindItem(fold, range, i);
       shared = i == 0 ? FieldOf(body) : CommonParent(std::move(shared), FieldOf(body));
     }
-    // `[c.resources].all(r, ...)` only gives a value a name.
+    // A loop over a literal, as in `[c.resources].all(r, ...)`, only gives a value a name.
     if (plan_.nodes[fold.range].op == Op::kList && !shared.empty()) return shared;
     doc::Path list = FieldOf(fold.range);
     if (!list.empty() && IsFieldInside(shared, list)) return list;
@@ -334,7 +344,7 @@ class FieldTracer {
   const FieldQuery& query_;
   TracingState& state_;
   Evaluator evaluator_;
-  std::vector<Origin> origins_;  // by the slot of the local variable
+  std::vector<Origin> origins_;  // indexed by the local variable's slot
 };
 
 doc::Path TraceToField(const Program& program, const FieldQuery& query) {

@@ -7,7 +7,7 @@
 //
 // that may be `spec.initContainers[1].image`. Unlike FindBlame, it follows values through the
 // variables of a policy and through computed lists, and so it is slower. It evaluates parts of the
-// expression again, and never affects a verdict. One thread.
+// expression again, and never affects a verdict. Not thread-safe.
 
 #include <functional>
 #include <string_view>
@@ -29,7 +29,8 @@ struct FieldQuery {
   EvalOptions options;
 };
 
-// The field may be one that the object lacks. Empty if no field was found.
+// Returns the path of the field that decided the program's result, or an empty path if none was
+// found. The field may be absent from the object.
 doc::Path TraceToField(const Program& program, const FieldQuery& query);
 
 }  // namespace portcullis::cel

@@ -45,7 +45,8 @@ Trace::Relevance Trace::RelevanceOfCurrent(const Loop& loop) const {
   return is_all || fold.kind == Fold::Kind::kExists ? Relevance::kDecided : Relevance::kSelected;
 }
 
-// The first of the most relevant iterations stays. If none is relevant, the last one does.
+// Drops either the current iteration or the one kept so far. In the end, the first of the most
+// relevant iterations remains, or the last iteration if none is relevant.
 void Trace::DropOneIteration() {
   Loop& loop = loops_.back();
   const Relevance relevance = RelevanceOfCurrent(loop);

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_CEL_K8S_FORMAT_H_
 #define PORTCULLIS_CEL_K8S_FORMAT_H_
 
-// The named formats of CEL's format library, some of which CRD schemas share. Each function
-// returns its messages; none means valid. Pure.
+// Validates strings against the named formats of CEL's format library, some of which CRD schemas
+// also use. Each function is pure and returns error messages, or none if the text is valid.
 
 #include <string_view>
 
@@ -10,7 +10,7 @@
 
 namespace portcullis::cel::k8s {
 
-// A trailing '-' is masked before the check: the text is only the beginning of a name.
+// These three functions validate the beginning of a name, so they allow a trailing '-'.
 schema::Messages CheckDns1123LabelPrefix(std::string_view text);
 schema::Messages CheckDns1123SubdomainPrefix(std::string_view text);
 schema::Messages CheckDns1035LabelPrefix(std::string_view text);
