@@ -29,10 +29,11 @@ class EvaluationWatch {
   EvaluationWatch(const EvaluationWatch&) = delete;
   EvaluationWatch& operator=(const EvaluationWatch&) = delete;
 
-  // Null outside an evaluation. A signal handler may call this.
+  // Returns this thread's innermost watch, or null outside an evaluation. A signal handler may call
+  // this.
   static EvaluationWatch* OfThisThread() { return Innermost(); }
 
-  // What follows is done for this policy, or for none if it is null.
+  // Records that the thread now works on the policy `next`, or on no policy if that is null.
   void SetPolicy(const PolicyInfo* next) {
     const std::uint64_t reads = doc::WrongTagReads();
     if (std::exchange(wrong_tag_reads_, reads) != reads &&
@@ -43,8 +44,8 @@ class EvaluationWatch {
 
   const match::AdmissionRequest& request() const { return request_; }
   const PolicyInfo* policy() const { return policy_; }
-  // The policies for which a value was read as the wrong type before the last SetPolicy. Null
-  // stands for the work between policies.
+  // Returns the policies during which a value was read as the wrong type, up to the last SetPolicy.
+  // A null entry stands for the work between policies.
   std::span<const PolicyInfo* const> misread_by() const { return misread_by_; }
 
  private:

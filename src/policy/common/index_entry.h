@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_POLICY_COMMON_INDEX_ENTRY_H_
 #define PORTCULLIS_POLICY_COMMON_INDEX_ENTRY_H_
 
-// The requests that a policy or one of its rules may be about. A value type.
+// Describes the requests that a policy or one of its rules may match, for the engine's index of
+// policies.
 
 #include <cstdint>
 #include <string>
@@ -11,19 +12,21 @@
 
 namespace portcullis::policy {
 
-// Matching for the index: a superset of what the policy matches. Rules with no groups match any.
+// An entry covers a superset of the requests that the policy matches. A rule without API groups
+// matches any group.
 struct IndexEntry {
   std::vector<match::Rule> rules;
   bool equivalent = false;  // other versions and groups of a resource match too
 
-  // Families whose policies name kinds and not resources: the kinds of the objects that they are
-  // about, beside what `rules` says.
+  // Describes a kind that the policy matches, in addition to `rules`. It is used by the policy
+  // families that name kinds instead of resources.
   struct KindUse {
-    std::string kind;             // empty: any, and parts of objects such as `scale`
-    std::uint8_t operations = 0;  // bit per match::Operation
-    // Patterns of the versions that are meant.
+    // If this is empty, `pattern` selects the kinds, and subresources such as `scale` match too.
+    std::string kind;
+    std::uint8_t operations = 0;  // one bit for each match::Operation
+    // Wildcard patterns for the API group and version.
     std::string group = "*", version = "*";
-    std::string pattern = "*";  // of the kind, where `kind` is empty
+    std::string pattern = "*";  // a pattern for the kind, used if `kind` is empty
     std::string subresource = "*";
   };
   std::vector<KindUse> kinds;

@@ -8,7 +8,8 @@
 namespace portcullis::policy {
 
 bool IsStorable(const doc::Value& object, const doc::Value& original) {
-  constexpr std::size_t kSurelyStorable = kLargestObject / 6;  // even if each byte needs an escape
+  // An object below this size fits even if each byte needs a six-byte JSON escape.
+  constexpr std::size_t kSurelyStorable = kLargestObject / 6;
   if (doc::Weight(object, kSurelyStorable) < kSurelyStorable) return true;
   constexpr std::size_t kGrowth = std::size_t{1} << 20;
   const std::size_t limit = std::max(

@@ -10,7 +10,7 @@
 namespace portcullis::policy {
 namespace {
 
-// `a.b`, `a.?b` or `a['b']`.
+// Describes the selection of a constant key in CEL: `a.b`, `a.?b` or `a['b']`.
 struct KeySelection {
   cel::ExprId operand = cel::kNoExpr;
   std::string_view key;
@@ -26,7 +26,8 @@ std::optional<KeySelection> KeySelectionOf(const cel::Ast& ast, const cel::Expr&
   return KeySelection{ast.children(node)[0].expr, key.value.as_string()};
 }
 
-// The name of a variable may have dots: `authorizer.requestResource`.
+// Returns the first part of a variable's name, which may have dots, as `authorizer.requestResource`
+// does.
 std::string_view FirstName(std::string_view name) {
   if (name.starts_with('.')) name.remove_prefix(1);
   return name.substr(0, name.find('.'));
@@ -81,7 +82,7 @@ Reads ReadsOf(const Expression& expression) {
   if (!expression) return out;
   const cel::CheckedAst& checked = expression.program->checked();
   const cel::Ast& ast = checked.ast;
-  // For each node, the selection that is made on it.
+  // Maps each node to the node that selects a key from it, such as `a` to `a.b`.
   std::vector<cel::ExprId> selected_by(ast.size(), cel::kNoExpr);
   for (cel::ExprId id = 1; id < ast.size(); ++id) {
     if (const auto selection = KeySelectionOf(ast, ast.node(id)))

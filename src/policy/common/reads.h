@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_POLICY_COMMON_READS_H_
 #define PORTCULLIS_POLICY_COMMON_READS_H_
 
-// What compiled expressions depend on. Only expressions count: text that a policy copies into an
-// object reads nothing, whatever words it has. Pure functions.
+// Finds which parts of a request, and which other inputs, compiled expressions depend on. Only
+// expressions count. Literal text that a policy copies into an object reads nothing, even if it
+// mentions a variable. All functions are pure.
 
 #include <span>
 #include <string_view>
@@ -15,22 +16,23 @@ struct NamedExpression;
 
 struct Reads {
   bool object = false;     // `request.object`, or CEL's `object`, which may be a mutation's target
-  bool request = false;    // anything about the request but CEL's `object`
-  bool kind = false;       // the kind or the owners, which tell a Pod from its controller
-  bool requester = false;  // who sent it, and what else is not stored with the object
+  bool request = false;    // any part of the request except CEL's `object`
+  bool kind = false;       // the kind or owners, which tell a Pod from its controller
+  bool requester = false;  // the user, or other request data that is not stored
   bool roles = false;      // the roles of the requester
   bool old_object = false;
   bool resource_version = false;  // request.object.metadata.resourceVersion
   bool clock = false;
   bool random = false;
 
-  // For an expression that is only known at evaluation.
+  // Returns the reads to assume for an expression whose text is only known at evaluation time.
   static Reads WholeRequest();
   Reads& operator|=(const Reads& other);
 };
 
-// A path that starts at a variable of CEL or of a classic rule: {"request", "userInfo", "groups"}.
-// It reads everything below its last key, and an empty path may read any variable.
+// Returns what a path reads. The path starts at a variable of CEL or of a classic rule, as in
+// {"request", "userInfo", "groups"}. It reads everything below its last key, and an empty path may
+// read any variable.
 Reads ReadsOf(std::span<const std::string_view> path);
 Reads ReadsOf(const Expression& expression);
 Reads ReadsOf(const std::vector<NamedExpression>& expressions);

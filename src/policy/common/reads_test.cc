@@ -11,7 +11,8 @@
 namespace portcullis::policy {
 namespace {
 
-// What the family reports about the only generate or mutate-existing rule of a policy.
+// Loads a policy with one generate or mutate-existing rule, and returns the names of the reads that
+// the loader reports for it.
 std::string ReportedReads(FamilyLoader& loader, const std::string& text) {
   base::Arena arena;
   const auto document = yaml::Parse(text, arena);

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_POLICY_COMMON_SEARCH_LIMIT_H_
 #define PORTCULLIS_POLICY_COMMON_SEARCH_LIMIT_H_
 
-// The longest text that a regular expression of a namespaced policy may search in a cluster. One
-// search cannot be interrupted, so the limit is that of its worst case. Pure.
+// Limits the length of the text that a namespaced policy's regular expression may search in a
+// cluster. A search cannot be interrupted, so the limit is based on its worst case.
 
 #include <cstdint>
 #include <string>
@@ -12,7 +12,7 @@
 
 namespace portcullis::policy {
 
-// Empty if the search is allowed.
+// Returns an error message if the search is too long, or an empty string if it is allowed.
 inline std::string WhySearchIsTooLong(const PolicyInfo& policy, std::uint64_t bytes,
                                       std::uint64_t instructions) {
   if (policy.ns.empty() || bytes * instructions <= base::kLongestTenantCall) return {};

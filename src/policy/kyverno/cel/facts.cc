@@ -44,12 +44,14 @@ PolicyFacts FactsOf(const doc::Value& document, const Reads& reads) {
   rule.applies = BoolAt(spec, "useServerSideApply", false);
   rule.on_existing = !generates || IsEnabled(evaluation, "generateExisting", false);
   rule.mutates_trigger = !generates && !out.has_targets;
-  // The webhook has mutated the objects of requests already.
+  // A policy that mutates its own trigger does not run after requests, because the webhook has
+  // already mutated the object.
   rule.on_requests = !rule.mutates_trigger && IsEnabled(evaluation, "admission");
   rule.skips_own_requests = BoolAt(evaluation, "skipBackgroundRequests", true);
   ReadTriggerOperations(follow_up.match, rule);
   rule.SetReads(reads);
-  // With listed targets, `object` is the target wherever it decides what is written.
+  // If the policy lists its targets, `object` is the target and not the trigger in every expression
+  // that decides what is written.
   const bool object_is_trigger = computes_targets || !out.has_targets;
   rule.reads_trigger = rule.reads_trigger || (reads.object && object_is_trigger);
   return out;

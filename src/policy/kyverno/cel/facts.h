@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_POLICY_KYVERNO_CEL_FACTS_H_
 #define PORTCULLIS_POLICY_KYVERNO_CEL_FACTS_H_
 
-// What the controllers need to know about a policy of policies.kyverno.io. Pure functions.
+// Extracts what the controllers need to know about a policy of the group policies.kyverno.io. The
+// function is pure.
 
 #include "doc/value.h"
 #include "policy/common/facts.h"
@@ -9,8 +10,8 @@
 
 namespace portcullis::policy::kyverno {
 
-// `reads`: what the compiled expressions of the policy read. The document need not be valid, so
-// that the rules of a rejected version are known too.
+// Returns the facts about a policy. `reads` says what its compiled expressions read. The document
+// need not be valid, so that the rules of a rejected policy version are known too.
 PolicyFacts FactsOf(const doc::Value& document, const Reads& reads);
 
 }  // namespace portcullis::policy::kyverno

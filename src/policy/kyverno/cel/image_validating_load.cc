@@ -54,7 +54,8 @@ void LoadExtractors(const doc::Value& spec, const Scope& scope, ImageValidatingP
   }
 }
 
-// The members of an attestor that an expression may give, and what Kyverno's errors call them.
+// Describes a field of an attestor whose value may come from an expression. `what` is its name in
+// Kyverno's error messages.
 struct Place {
   std::string_view kind;
   std::array<std::string_view, 2> member;
@@ -69,7 +70,8 @@ constexpr Place kPlaces[] = {
     {"notary", {"tsaCerts", ""}, "notary tsa cert"},
 };
 
-// A value that was looked up has the type `dyn`, so only the evaluation can insist on a string.
+// Compiles an expression that must give a string. The type is checked only at evaluation time,
+// because a value that is looked up has the type `dyn`.
 Expression CompileAttestorText(std::string_view source, const Scope& scope, const std::string& path,
                                FieldErrors& errors) {
   Expression out = scope.Compile(source, ResultType::kAny, path, errors);
@@ -155,7 +157,8 @@ void LoadSwitches(const doc::Value& spec, ImageValidatingPolicy& policy) {
   policy.images.credentials = doc::MapAt(spec, "credentials");
 }
 
-// Section by section; behind one with problems that are enough, nothing more is looked at.
+// Compiles the sections of the spec in order, and skips the rest once enough errors have been
+// collected.
 void CompileSections(const doc::Value& spec, ImageValidatingPolicy& policy, FieldErrors& errors) {
   Scope scope(cel::KyvernoPolicyKind::kImageValidating, policy);
   policy.match_conditions = CompileConditions(spec, "matchConditions", scope, errors);

@@ -47,7 +47,8 @@ class MetadataWatch final : public cel::ImageSession {
   ImageSet unanswered_;
 };
 
-// Replaces each string by `change(field, string)`. The items of a list are in the list's field.
+// Replaces each string by `change(field, string)`, where `field` is the nearest map key above the
+// string.
 doc::Value WithStrings(
     const doc::Value& value, std::string_view field, base::Arena& arena,
     absl::FunctionRef<std::string_view(std::string_view, std::string_view)> change) {
@@ -65,8 +66,8 @@ doc::Value WithStrings(
   return entries.Build(arena);
 }
 
-// The object with another of its images in place of the unanswered ones, or nothing if it has no
-// other. Containers are not removed, since the policy may require them.
+// Returns the object with each unavailable image replaced by one of its other images, or nullopt if
+// it has no other image. Containers are not removed, since the policy may require them.
 std::optional<doc::Value> WithOtherImage(const doc::Value& object, const ImageSet& unanswered,
                                          base::Arena& arena) {
   ImageSet fields = {"image", "images"};

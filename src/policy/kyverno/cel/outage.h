@@ -2,7 +2,8 @@
 #define PORTCULLIS_POLICY_KYVERNO_CEL_OUTAGE_H_
 
 // Keeps an unavailable image from hiding other violations of a ValidatingPolicy under
-// `failurePolicy: Ignore` (docs/images.md, "Registry outages"). One request, one thread.
+// `failurePolicy: Ignore` (docs/images.md, "Registry outages"). Each call handles one request on
+// one thread.
 
 #include "absl/functional/function_ref.h"
 #include "policy/common/context.h"
@@ -11,8 +12,9 @@
 
 namespace portcullis::policy::kyverno {
 
-// Calls `evaluate`, which runs `policy`. An error that an outage may have caused is replaced by any
-// failure of the object's other images.
+// Calls `evaluate`, which runs `policy`. If that gives an error that a registry outage may have
+// caused, the policy runs again without the unavailable images. A failure of that run replaces the
+// error.
 Evaluation EvaluateDespiteOutage(const ValidatingPolicy& policy, RequestContext& context,
                                  absl::FunctionRef<Evaluation(RequestContext&)> evaluate);
 

@@ -8,7 +8,8 @@
 namespace portcullis::policy::kyverno {
 namespace {
 
-// The items of the list are names, or objects with a name.
+// Adds an error for each Secret in `list` that belongs to another namespace. The items are names,
+// or objects with a `name`.
 void RefuseForeignSecrets(const doc::Value& owner, const std::string& path, std::string_view list,
                           const std::string& own_namespace, FieldErrors& errors) {
   const auto items = doc::Items(owner, list);

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_POLICY_KYVERNO_CEL_UNSUPPORTED_H_
 #define PORTCULLIS_POLICY_KYVERNO_CEL_UNSUPPORTED_H_
 
-// What a policy that compiles asks for and can never get. The webhook refuses to store such a
-// policy and `check` reports an error, but one that is already stored still loads. Pure.
+// Finds unsupported features in a policy that compiles. The webhook refuses to store such a policy
+// and `check` reports an error, but a policy that is already stored still loads. All functions are
+// pure.
 
 #include "doc/value.h"
 #include "policy/common/field_errors.h"
@@ -10,11 +11,13 @@
 
 namespace portcullis::policy::kyverno {
 
-// Whether it is a MutatingPolicy with `evaluation.mode: JSON`, and the error for that.
+// MutatesJson returns true for a MutatingPolicy with `evaluation.mode: JSON`. RefuseJsonMutation
+// adds the error for such a policy.
 bool MutatesJson(const PolicyCommon& policy);
 void RefuseJsonMutation(FieldErrors& errors);
 
-// That, and what a namespaced policy wants from outside its namespace.
+// Returns errors for a MutatingPolicy in JSON mode, and for a namespaced policy that uses the
+// global context or the Secrets of another namespace.
 FieldErrors FindUnsupported(const PolicyCommon& policy, const doc::Value& spec);
 
 }  // namespace portcullis::policy::kyverno

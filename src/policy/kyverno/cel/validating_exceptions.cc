@@ -11,7 +11,8 @@
 namespace portcullis::policy::kyverno {
 namespace {
 
-// The variant for this kind of object, whose exceptions read its Pod template; else the policy.
+// Returns the policy's autogen variant for the request's kind, whose exceptions read the Pod
+// template. Returns the policy itself if no variant matches.
 const PolicyCommon& RuleForKind(const PolicyCommon& policy,
                                 const match::AdmissionRequest& request) {
   match::AdmissionRequest creation = request;
@@ -35,7 +36,7 @@ Evaluation EvaluateWithoutContainers(
   ExceptionScopes exceptions;
   for (const Attached& attached : rule.container_exceptions)
     exceptions.push_back(&attached.exception->scope);
-  std::optional<Grants> grants;  // for the real request
+  std::optional<Grants> grants;  // the exceptions granted for the unchanged request
   const auto grant = [&](RequestContext& request) {
     Activation activation(rule, request);
     const Grants found =

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_POLICY_KYVERNO_CEL_VALIDATING_EXCEPTIONS_H_
 #define PORTCULLIS_POLICY_KYVERNO_CEL_VALIDATING_EXCEPTIONS_H_
 
-// Evaluates a ValidatingPolicy with its exceptions for containers. One request, one thread.
+// Evaluates a ValidatingPolicy while applying its exceptions for individual containers. Each call
+// handles one request on one thread.
 
 #include "absl/functional/function_ref.h"
 #include "policy/kyverno/cel/evaluate.h"

@@ -18,13 +18,14 @@ namespace {
 constexpr std::string_view kRulesWithTemplates =
     "only validate rules and mutations at admission can use templates";
 
-// Why the entry cannot hold templates; empty if it can.
+// Returns the reason why the context entry cannot hold templates, or an empty string if it can.
 std::string_view TemplateEntryProblem(const doc::Value& entry, model::RuleType type) {
   if (type != model::RuleType::kValidate && type != model::RuleType::kMutate)
     return kRulesWithTemplates;
   const doc::Value* config_map = doc::Member(entry, "configMap");
   if (config_map == nullptr) return "this entry is not a configMap";
-  // With a variable, a request could choose a ConfigMap that its sender has written.
+  // The name and namespace must be literal. With a variable, a user could make the policy read a
+  // ConfigMap that they have written themselves.
   if (!schema::IsDns1123Subdomain(config_map->StringAt("name")) ||
       !schema::IsDns1123Label(config_map->StringAt("namespace")))
     return "the ConfigMap must have a literal name and namespace";

@@ -22,7 +22,8 @@ namespace {
 
 using doc::Value;
 
-// What an expression starts from: the variables of the rule, or a value such as a response.
+// Says what a JMESPath expression is applied to: the rule's variables, or a value such as an API
+// response.
 enum class QueryRoot : std::uint8_t { kVariables, kValue };
 
 Reads ReadsOfQuery(const jmespath::Expression& expression, QueryRoot root) {
@@ -33,7 +34,8 @@ Reads ReadsOfQuery(const jmespath::Expression& expression, QueryRoot root) {
   return out;
 }
 
-// Parses a text that may have `{{ }}` variables, with stand-ins for those.
+// Parses a JMESPath expression that may contain `{{ }}` variables, by replacing each variable with
+// a placeholder.
 base::Result<jmespath::Expression> ParseAroundVariables(std::string_view text) {
   base::Arena arena;
   const auto compiled = variables::Template::Compile(Value::String(text), {}, arena);
@@ -47,12 +49,14 @@ base::Result<jmespath::Expression> ParseAroundVariables(std::string_view text) {
   };
   auto parsed = parse_with(jmespath::kHole);
   if (parsed.ok()) return parsed;
-  // In a JSON literal only a number can stand for a variable.
+  // Try again with a number as the placeholder, because the usual one is invalid inside a JSON
+  // literal.
   if (auto in_literal = parse_with("0"); in_literal.ok()) return in_literal;
   return parsed;
 }
 
-// The text may have `{{ }}` variables, which are counted by themselves.
+// Returns what a JMESPath expression reads. The reads of any `{{ }}` variables in it are counted
+// separately.
 Reads ReadsOfQuery(std::string_view text, QueryRoot root) {
   if (const auto parsed = ParseAroundVariables(text); parsed.ok())
     return ReadsOfQuery(*parsed, root);
@@ -81,7 +85,8 @@ Reads ReadsOfVariables(const Value& part) {
   return out;
 }
 
-// The expressions that `context` entries have without braces.
+// Returns what the `jmesPath` fields of the `context` entries in `holder` read. Those expressions
+// are written without `{{ }}`.
 Reads ReadsOfEntryQueries(const Value& holder) {
   Reads out;
   for (const Value& entry : doc::Items(holder, "context")) {
@@ -96,7 +101,8 @@ Reads ReadsOfEntryQueries(const Value& holder) {
   return out;
 }
 
-// The same for a rule with its loops and targets, and the lists of those loops.
+// Returns what the `jmesPath` fields and `foreach` lists read in a rule, including its loops and
+// targets.
 Reads ReadsOfQueries(const model::Rule& rule) {
   Reads out;
   for (const Value& part : rule.Scopes()) {
@@ -164,7 +170,8 @@ FollowUp FollowUpOf(const Value& spec, const model::Rule& decoded, base::Arena& 
   Reads reads = ReadsOfRule(rule);
   reads |= RequestConditions::Compile(spec, ignored).reads();
   out.SetReads(reads);
-  // The request has the version that it replaces, and a watch shows the new one.
+  // Reading the resourceVersion counts as reading the old object. An UPDATE request has the version
+  // that it replaces, whereas a watch event shows the new one.
   out.reads_old_object = out.reads_old_object || (!out.generates && reads.resource_version);
   const Value* context = doc::Member(rule, "context");
   out.has_random_context =

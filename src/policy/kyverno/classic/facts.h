@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_POLICY_KYVERNO_CLASSIC_FACTS_H_
 #define PORTCULLIS_POLICY_KYVERNO_CLASSIC_FACTS_H_
 
-// What the rules of a kyverno.io policy read, and what the controllers need to know about them.
-// Pure functions.
+// Works out what the rules of a kyverno.io policy read, and what the controllers need to know about
+// them. All functions are pure.
 
 #include <string>
 
@@ -13,16 +13,18 @@
 
 namespace portcullis::policy::kyverno::classic {
 
-// Of a rule or of the spec of an exception: its `{{ }}` variables, its JMESPath expressions, and
-// the users that it matches or excludes. CEL expressions are reported where they are compiled.
+// Returns what a rule, or the spec of an exception, reads through its `{{ }}` variables, its
+// JMESPath expressions, and the users that it matches or excludes. CEL expressions are not
+// included, because the code that compiles them reports their reads.
 Reads ReadsOfRule(const doc::Value& rule);
 
-// What the parser says about the first variable that it rejects in conditions or in a `context`
-// entry; empty if there is none. ReadsOfRule may count such a variable as reading the whole
-// request.
+// Returns the first JMESPath syntax error in the variables of `part`, or an empty string if there
+// is none. `part` holds conditions or a `context` entry. ReadsOfRule may count an invalid variable
+// as reading the whole request.
 std::string SyntaxErrorIn(const doc::Value& part);
 
-// The document need not be valid, so that the rules of a rejected version are known too.
+// Returns the facts about a policy. The document need not be valid, so that the rules of a rejected
+// policy version are known too.
 PolicyFacts FactsOf(const doc::Value& document, base::Arena& arena);
 
 }  // namespace portcullis::policy::kyverno::classic

@@ -75,7 +75,8 @@ class IgnoredFieldFinder {
       VisitNestedSets(sets[i], Index(Child(path, "attestors"), i));
   }
 
-  // Documents are not nested deeper than readers allow.
+  // Checks the attestor sets nested in `set`. The recursion is bounded, because the parsers limit a
+  // document's depth.
   void VisitNestedSets(const doc::Value& set, const std::string& path) {
     const auto entries = doc::Items(set, "entries");
     for (std::size_t i = 0; i < entries.size(); ++i) {
@@ -93,7 +94,8 @@ class IgnoredFieldFinder {
     base::Arena arena;
     const PatchText patch = PatchText::Compile(change.json_patch.value.as_string(), {}, arena);
     const doc::Value& operations = patch.written();
-    // A variable may stand for an operation, or for all of them.
+    // Skip anything that is not a map, because a variable may stand for one operation or for the
+    // whole list.
     for (std::size_t i = 0; operations.is_list() && i < operations.size(); ++i) {
       if (operations.as_list()[i].is_map())
         Compare(operations.as_list()[i], {"", kObject, kPatchOperationFields},

@@ -14,7 +14,8 @@ std::size_t LatestObject::Size(std::size_t limit) {
 void LatestObject::MoveTo(base::Arena& arena) {
   const doc::Value before = object();
   const doc::Value copy = doc::DeepCopy(arena, before);
-  // A nested loop has made its result the object of the request.
+  // If a nested loop has made this result the request's object, the context must point to the copy
+  // too.
   if (before.bits() != first_.bits() && before.bits() == run_.request.request.object.bits())
     run_.context.ReplaceObject(copy);
   merges_.emplace(copy, run_.arena(), positions_);

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_POLICY_KYVERNO_CLASSIC_LOOP_CHANGES_H_
 #define PORTCULLIS_POLICY_KYVERNO_CLASSIC_LOOP_CHANGES_H_
 
-// What the elements of a mutating `foreach` have come to so far: the latest object, or the
-// operations of a JSON Patch. One thread.
+// These classes accumulate the result of a mutating `foreach`: either the mutated object, or the
+// operations of a JSON Patch. Not thread-safe.
 
 #include <cstddef>
 #include <optional>
@@ -24,9 +24,9 @@ class LatestObject final : public LoopResult {
         positions_(positions),
         merges_(std::in_place, object, run.arena(), positions) {}
 
-  // As pattern::OverlaySequence::Apply.
+  // Merges the patch into the object, and returns what pattern::OverlaySequence::Apply returns.
   std::string_view Merge(const doc::Value& patch) { return merges_->Apply(patch); }
-  // Takes the result of a nested loop.
+  // Replaces the object with the result of a nested loop.
   void Replace(const doc::Value& object) { merges_.emplace(object, run_.arena(), positions_); }
   const doc::Value& object() { return merges_->object(); }
 
@@ -37,7 +37,7 @@ class LatestObject final : public LoopResult {
   RuleRun& run_;
   const doc::Value first_;
   const patch::Positions positions_;
-  std::optional<pattern::OverlaySequence> merges_;  // never empty
+  std::optional<pattern::OverlaySequence> merges_;  // always has a value
 };
 
 class CollectedOperations final : public LoopResult {

@@ -23,8 +23,9 @@ void LoopMemory::FreeAllBut(LoopResult& result) {
   base::Arena& arena = run_.arena();
   const std::size_t used = arena.bytes_used() - first_byte_;
   if (used < threshold_) return;
-  // An element may have been passed over for lack of memory, so an exhausted arena must stay so.
-  // An observer holds on to the values that it has seen.
+  // Free nothing in three cases. An exhausted arena must stay exhausted, because an element may
+  // have been skipped for lack of memory. An observer keeps pointers to the values that it has
+  // seen. And the context may have cached new values.
   if (arena.exhausted() || run_.request.observer != nullptr || CountCached() != cached_)
     return Keep();
   if (result.Size(used / 2) >= used / 2) {

@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_POLICY_KYVERNO_CLASSIC_LOOP_MEMORY_H_
 #define PORTCULLIS_POLICY_KYVERNO_CLASSIC_LOOP_MEMORY_H_
 
-// Gives back the arena memory that the finished elements of a `foreach` have left behind, so that
-// a long loop keeps only what its result needs. A short loop never reaches the size at which that
-// begins. One thread.
+// Frees the arena memory that the finished elements of a `foreach` have used, so that a long loop
+// keeps only what its result needs. A short loop stays below the threshold, and frees nothing. Not
+// thread-safe.
 
 #include <cstddef>
 
@@ -12,11 +12,12 @@
 
 namespace portcullis::policy::kyverno::classic {
 
-// All that a loop still needs of its finished elements. This class itself needs nothing.
+// Holds the result of a loop's finished elements, which must survive when their memory is freed.
+// The base class holds nothing.
 class LoopResult {
  public:
   virtual ~LoopResult() = default;
-  // The memory for a copy of the result, or `limit` if that is less.
+  // Returns the bytes needed to copy the result, or `limit` if that is less.
   virtual std::size_t Size(std::size_t /*limit*/) { return 0; }
   // Replaces the result with a copy that lies wholly in `arena`.
   virtual void MoveTo(base::Arena& /*arena*/) {}
@@ -24,11 +25,13 @@ class LoopResult {
 
 class LoopMemory {
  public:
-  // Call all of these between the elements, when no element's variables are set.
+  // Call the constructor and the methods only between elements, when no element's variables are
+  // set.
   explicit LoopMemory(RuleRun& run);
-  // What has been allocated so far stays.
+  // Protects everything allocated so far from being freed.
   void Keep();
-  // Frees all that has been allocated since Keep, apart from `result`, if that is worth it.
+  // Frees everything allocated since the last Keep, except for `result`. It does nothing if too
+  // little would be gained.
   void FreeAllBut(LoopResult& result);
 
  private:
@@ -37,8 +40,8 @@ class LoopMemory {
   RuleRun& run_;
   base::Arena::Mark mark_;
   std::size_t first_byte_ = 0;
-  std::size_t cached_ = 0;     // CountCached at the mark
-  std::size_t threshold_ = 0;  // fewer bytes are left where they are
+  std::size_t cached_ = 0;     // the value of CountCached at `mark_`
+  std::size_t threshold_ = 0;  // nothing is freed until this many bytes are used
 };
 
 }  // namespace portcullis::policy::kyverno::classic

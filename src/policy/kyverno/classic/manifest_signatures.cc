@@ -23,7 +23,9 @@ base::Result<std::string> UnpackAnnotation(std::string_view text, std::size_t li
   return go::GzipDecompress(packed, limit);
 }
 
-// Unlike images, manifests that are signed with a long-lived key are not expected in a log.
+// Returns the cosign settings with the transparency log checks turned off, unless they are keyless
+// or configure `ctlog` without a key. Unlike images, manifests signed with a long-lived key are not
+// expected in the log.
 Value WithManifestLogDefaults(const Value& cosign, base::Arena& arena) {
   const auto has = [&](std::string_view field) { return doc::Member(cosign, field) != nullptr; };
   if (!has("key") && (has("keyless") || has("ctlog"))) return cosign;
@@ -38,7 +40,8 @@ base::Result<signature::Verifier> ManifestVerifier(const Value& cosign) {
   return signature::Verifier::Create(attestor);
 }
 
-// How provider::ImageVerifier takes a signature that is not in a registry.
+// Wraps a signature that is not stored in a registry in the form that provider::ImageVerifier
+// accepts.
 Value BlobAttestation(std::string_view content, const ManifestSignature& one, base::Arena& arena) {
   doc::MapBuilder blob;
   blob.Set("content", Value::String(content));
@@ -69,7 +72,7 @@ SignedManifest ReadSignedManifest(const Value& object, const std::string& domain
   for (int i = 0; i < kMostManifestSignatures; ++i) {
     const std::string suffix = i == 0 ? "" : "_" + std::to_string(i);
     if (text("/signature" + suffix).empty()) break;
-    // Evidence that cannot be read counts as missing.
+    // A certificate or bundle that cannot be decoded counts as missing.
     const auto evidence = [&](const char* name) {
       return UnpackAnnotation(text(name + suffix), kLongestManifestEvidence).value_or("");
     };
@@ -123,7 +126,8 @@ ImageCheck VerifyManifestSigner(const SignedManifest& manifest, const Value& att
       if (signer.error().code != base::ErrorCode::kIo) return {kRefused, signer.error().message};
       if (providers.images == nullptr) return {kError, signer.error().message};
     }
-    // The provider has Secrets, KMS keys, the trusted root and access to Rekor.
+    // Hand over to the image provider, which has access to Secrets, KMS keys, the trusted root and
+    // Rekor.
     const std::string content = go::Base64Encode(manifest.message);
     return providers.images->VerifyAttestation("", BlobAttestation(content, one, arena),
                                                doc::WithEntry(arena, attestor, "cosign", cosign),
@@ -131,7 +135,8 @@ ImageCheck VerifyManifestSigner(const SignedManifest& manifest, const Value& att
   };
   const std::string count = std::to_string(manifest.signatures.size());
   std::string trials;
-  // Kyverno reports a wrong key as an error. A key that a KMS refuses must deny even under Ignore.
+  // A wrong key is reported as an error, as in Kyverno. But a refusal with a KMS key is a failure,
+  // so that it denies even under `failurePolicy: Ignore`.
   bool is_error = has_key && !in_kms;
   for (std::size_t i = 0; i < manifest.signatures.size(); ++i) {
     ImageCheck result = check(manifest.signatures[i]);

@@ -23,15 +23,16 @@ struct ManifestSignature {
 
 struct SignedManifest {
   doc::Value annotations;
-  std::string message;  // what was signed
+  std::string message;  // the bytes that were signed
   std::vector<ManifestSignature> signatures;
   std::string error;
 };
 
 SignedManifest ReadSignedManifest(const doc::Value& object, const std::string& domain);
 
-// Whether an attestor from CheckAttestors signed the message. If so, the text is the subject of
-// the signer's certificate. `tenant` is the namespace of a namespaced policy, and otherwise empty.
+// Checks whether the attestor, which comes from CheckAttestors, signed the message. On success, the
+// result's text is the subject of the signer's certificate. `tenant` is the namespace of a
+// namespaced policy, and otherwise empty.
 provider::ImageCheck VerifyManifestSigner(const SignedManifest& manifest,
                                           const doc::Value& attestor, std::string_view tenant,
                                           const provider::Providers& providers, base::Arena& arena);

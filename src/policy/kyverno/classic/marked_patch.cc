@@ -7,7 +7,8 @@
 namespace portcullis::policy::kyverno::classic {
 namespace {
 
-// Characters for private use, which YAML takes for plain text. A variable's number stands between.
+// A marker is the variable's number between these two Unicode private-use characters, which YAML
+// treats as plain text.
 constexpr std::string_view kMark = "\xEE\x80\x80h";
 constexpr std::string_view kMarkEnd = "\xEE\x80\x81";
 
@@ -36,7 +37,8 @@ std::string_view MarkedPatch::only_variable() const {
 
 std::string MarkedPatch::Restore(std::string_view marked) const {
   std::string out;
-  // The author may have written something like a mark. Ours have rising numbers.
+  // The policy's own text may look like a marker. Real markers have increasing numbers, so ignore
+  // any lower number.
   std::size_t lowest = 0;
   while (!marked.empty()) {
     std::size_t number = variables_.size();

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_POLICY_KYVERNO_CLASSIC_MARKED_PATCH_H_
 #define PORTCULLIS_POLICY_KYVERNO_CLASSIC_MARKED_PATCH_H_
 
-// The text of `patchesJson6902` with a plain word in the place of each variable, so that it can be
-// read as YAML (docs/spec/variable-substitution.md 13.5). Owns its texts, and never changes.
+// Holds the text of `patchesJson6902` with each `{{ }}` variable replaced by a marker, so that it
+// can be parsed as YAML (docs/spec/variable-substitution.md 13.5). It owns its strings, and is
+// immutable.
 
 #include <string>
 #include <string_view>
@@ -15,7 +16,8 @@ class MarkedPatch {
   explicit MarkedPatch(std::string_view written);
 
   const std::string& text() const { return text_; }
-  // The variable, with its braces, if the patch is nothing else. Otherwise it is empty.
+  // If the whole patch is a single variable, returns that variable with its braces. Otherwise
+  // returns an empty string.
   std::string_view only_variable() const;
   // Puts the variables back into a string that was read from text().
   std::string Restore(std::string_view marked) const;
@@ -23,7 +25,7 @@ class MarkedPatch {
  private:
   std::string text_;
   std::vector<std::string> variables_;
-  bool has_text_ = false;  // other than white space and variables
+  bool has_text_ = false;  // true if the patch has more than white space and variables
 };
 
 }  // namespace portcullis::policy::kyverno::classic

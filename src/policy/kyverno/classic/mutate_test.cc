@@ -9,7 +9,8 @@ namespace {
 
 class JsonPatchValues : public RuleTest {
  protected:
-  // What a patch with this `value` writes if the object's `text` is `data`, which is JSON.
+  // Runs a JSON patch that adds `value`, and returns the JSON that it wrote. `data` is the JSON of
+  // the object's `text` field.
   std::string Written(const std::string& value, const std::string& data) {
     loader_ = NewLoader();
     EXPECT_EQ(

@@ -12,7 +12,7 @@ void ApplyRepeatableRules(const Policy& policy, Context& variables, RequestConte
                           Verdict& verdict) {
   for (const auto& rule : policy.rules) {
     if (rule->kind != RuleKind::kMutate) continue;
-    // With applyRules: One, the rules stand in for each other, so they run together.
+    // With `applyRules: One`, the rules are alternatives, so they run together.
     const auto apply = [&](RuleAnswers& answers) {
       const doc::Value given = context.request.object;
       PolicyRun(policy, variables, context)

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_POLICY_KYVERNO_CLASSIC_SECOND_RUN_H_
 #define PORTCULLIS_POLICY_KYVERNO_CLASSIC_SECOND_RUN_H_
 
-// The second run of mutate rules, after a later mutation may have changed the object
-// (docs/reference/server-guarantees.md, "Reinvocation"). Used by the thread of the request.
+// Runs mutate rules a second time, after a later mutation may have changed the object
+// (docs/reference/server-guarantees.md, "Reinvocation"). Only the request's thread uses this code.
 
 #include <cstdint>
 #include <memory>
@@ -13,13 +13,15 @@
 
 namespace portcullis::policy::kyverno::classic {
 
-// Applies the mutate rules of the candidates, except each that would change its own result again.
-// If the others keep changing the object together, nothing changes. Never denies.
+// Applies the mutate rules of the `candidates` again, except for rules that are not idempotent. If
+// the remaining rules together never reach a stable object, the object is left unchanged. It never
+// denies the request.
 void MutateAgain(std::span<const std::unique_ptr<Policy>> policies,
                  std::span<const std::uint32_t> candidates, Context& variables,
                  RequestContext& context, Verdict& verdict);
 
-// Keeps a second run out of traces and explanations, which already show the first.
+// Detaches the request's observers during its lifetime, if `hides` is true. That keeps a second run
+// out of traces and explanations, which already show the first.
 class Unobserved {
  public:
   Unobserved(RequestContext& context, bool hides)

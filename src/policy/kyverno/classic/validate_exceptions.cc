@@ -16,13 +16,14 @@ bool HasWeighedExceptions(const Policy& policy) {
   return !policy.exceptions.empty() && policy.exceptions.front()->scope.is_weighed;
 }
 
-// One rule on one request.
+// Validates one request with one rule, which it may evaluate several times.
 class RepeatedValidation {
  public:
   RepeatedValidation(const Policy& policy, const Rule& rule, Context& variables,
                      RequestContext& context)
       : policy_(policy), rule_(rule), variables_(variables), context_(context) {
-    // Containers are the same in a Pod and in its controllers, so the author's rule names them all.
+    // An exception that names the original Pod rule also covers its autogen rules, because a Pod
+    // and its controller have the same containers.
     const auto own = std::ranges::find_if(policy.rules, [&](const auto& other) {
       return other->computed.source == rule.computed.source && !other->computed.generated;
     });
@@ -33,7 +34,8 @@ class RepeatedValidation {
     }
   }
 
-  // Adds the result, if there is one. True if the rule applied, as `applyRules: One` asks.
+  // Evaluates the rule, and adds its result to `out` if there is one. Returns true if the rule
+  // applied, which `applyRules: One` needs to know.
   bool Run(RuleAnswers& out) {
     ExceptionScopes scopes;
     for (const Exception* exception : exceptions_) scopes.push_back(&exception->scope);

@@ -10,11 +10,13 @@ bool SkipsGeneratedRule(autogen::GeneratedRule rule, const PolicyInfo& policy,
                         RequestContext& context) {
   Reads reads = policy.reads;
   reads |= policy.exception_reads;
-  // A check that tells Pods from controllers may be meant for controllers alone.
+  // A check that reads the object's kind or owners may be meant for controllers alone, so checking
+  // the Pods cannot replace it.
   rule.sees_every_pod = !context.may_exempt_pod_creator && !reads.requester &&
                         !(reads.kind && rule.effect == autogen::GeneratedRule::Effect::kChecks);
   match::AdmissionRequest request = context.request;
-  // An image rule may be about to restore the digests, and a mutation must not get in between.
+  // Compare as if the stored image digests were still there. An image rule may be about to restore
+  // them, and their absence must not trigger a mutation.
   if (rule.effect != autogen::GeneratedRule::Effect::kChecks && request.old_object.is_map())
     request.object = WithStoredPins(
         rule.group == autogen::Group::kCronJobs ? "jobTemplate" : "template", context);

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_POLICY_KYVERNO_COMMON_CONTROLLER_REQUESTS_H_
 #define PORTCULLIS_POLICY_KYVERNO_COMMON_CONTROLLER_REQUESTS_H_
 
-// How both Kyverno families keep out of the way of Kubernetes' controllers (autogen/skips.h).
-// Used by the thread of the request.
+// Keeps classic and CEL policies from blocking the requests of Kubernetes' own controllers
+// (autogen/skips.h). Only the request's thread uses this code.
 
 #include "autogen/skips.h"
 #include "policy/common/context.h"
@@ -10,19 +10,21 @@
 
 namespace portcullis::policy::kyverno {
 
-// Whether a generated rule of the policy that matches the request skips it. Tells the observer of
-// the request why. `rule.sees_every_pod` is worked out here.
+// Returns true if an autogen rule that matches the request should skip it, and tells the request's
+// observer why. The caller need not set `rule.sees_every_pod`.
 bool SkipsGeneratedRule(autogen::GeneratedRule rule, const PolicyInfo& policy,
                         RequestContext& context);
 
-// The object after mutations, with the spec of `before` if the request only releases a Pod.
+// Returns the mutated object. If the request only releases a Pod, by changing its finalizers or
+// owners, the spec is reset to that of `before`, because a changed spec would block the request.
 doc::Value WithoutBlockingChange(const doc::Value& before, const RequestContext& context);
 
-// Whether the request, whose object was `before`, changes nothing of a Pod but finalizers or
-// owners. A mutation that fails does not deny it.
+// Returns true if the request changes only the finalizers or owners of a Pod. `before` is its
+// object before any mutation. A failed mutation does not deny such a request.
 bool OnlyReleasesPod(const doc::Value& before, const RequestContext& context);
 
-// Whether a report only asks if a policy still matches a stored object.
+// Returns true if the evaluation is for a report, and only asks whether the policy still matches a
+// stored object.
 inline bool IsScopeCheck(const RequestContext& context) {
   return context.purpose == Purpose::kReport && context.reconciling != nullptr &&
          context.reconciling->match_only;

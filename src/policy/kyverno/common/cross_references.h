@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_POLICY_KYVERNO_COMMON_CROSS_REFERENCES_H_
 #define PORTCULLIS_POLICY_KYVERNO_COMMON_CROSS_REFERENCES_H_
 
-// What the loaders of the classic and the CEL family tell each other while one set is built. An
-// exception has no effect on a policy of the other API group. If it names one that writes or
-// deletes, nobody knows which objects it is meant to spare, so that policy must stop.
+// Holds what the loaders of classic and CEL policies share while one policy set is built. An
+// exception has no effect on a policy of the other API group. If it names such a policy that writes
+// or deletes objects, it is unknown which objects should be spared, so that policy must not run.
 
 #include <functional>
 #include <set>
@@ -16,13 +16,15 @@ struct CrossReferences {
   struct Reference {
     std::string exception;  // "namespace/name"
     std::string policy;
-    std::string kind = {};  // a classic exception names none
+    // The policy's kind. It is empty for a classic exception, which names no kind.
+    std::string kind = {};
   };
 
-  // Both loaders fill these as they take documents, and read them in Finish.
+  // Each loader adds its exceptions' references while it loads documents. Both read these lists in
+  // Finish.
   std::vector<Reference> of_classic_exceptions;
   std::vector<Reference> of_cel_exceptions;
-  // Names of the classic policies, without their namespace, also of those that are invalid.
+  // The names of all classic policies, including invalid ones, without their namespaces.
   std::set<std::string, std::less<>> classic_policies;
 };
 

@@ -44,7 +44,7 @@ std::optional<ContainerSelector> ParseSelector(std::string_view text) {
   const std::size_t end = std::min(text.find_first_of(":@", slash), text.size());
   const std::string_view version = text.substr(end);
   if (version.starts_with(':')) out.tag = version.substr(1, version.find('@') - 1);
-  // Wildcards are valid in the tag alone.
+  // Wildcards are allowed only in the tag, so replace those before parsing the image.
   std::string sample(text);
   for (std::size_t i = end + 1; i <= end + out.tag.size(); ++i) {
     if (sample[i] == '*' || sample[i] == '?') sample[i] = 'x';
@@ -110,13 +110,14 @@ bool ContainerSelector::Matches(const doc::Value& container) const {
       RepositoryOfParts(image) != repository)
     return false;
   if (!digest.empty()) return image.digest == digest;
-  // Beside a digest, the tag says nothing of what is pulled.
+  // If the image has a digest, its tag says nothing about what is pulled, so the tag cannot match.
   return tag.empty() || (image.digest.empty() && base::WildcardMatch(tag, image.tag));
 }
 
 bool ExceptionScope::Covers(const match::AdmissionRequest& request) const {
   if (!only_validates()) return true;
-  // A request for a Namespace has its name as the namespace.
+  // Never cover a Namespace object, although its request has the object's own name as the
+  // namespace.
   if (request.scope_is_guess ||
       (request.resource.group.empty() && request.resource.resource == "namespaces"))
     return false;

@@ -24,7 +24,8 @@ constexpr std::uint8_t kUpdates = BitOf(match::Operation::kUpdate);
 constexpr std::string_view kListsOfContainers[] = {"initContainers", "containers",
                                                    "ephemeralContainers"};
 
-// Calls `visit` for each Pod spec below `value`: a map with containers. Readers bound the depth.
+// Calls `visit` for each Pod spec below `value`, which is any map with `containers`. The parsers
+// limit the depth of the recursion.
 void VisitPodSpecs(const Value& value, doc::Path& path,
                    absl::FunctionRef<void(const Value&, const doc::Path&)> visit) {
   if (value.is_map() && !doc::Items(value, "containers").empty()) return visit(value, path);
@@ -51,7 +52,7 @@ void VisitPodSpecsOf(const Value& object,
 }
 
 const ExceptionScope* FirstThatNames(const ExceptionScopes& exceptions, const Value& container) {
-  constexpr std::uint64_t kWorkOfSelector = 32;  // it parses the image
+  constexpr std::uint64_t kWorkOfSelector = 32;  // each match parses the image
   for (const ExceptionScope* exception : exceptions) {
     for (const ContainerSelector& selector : exception->containers) {
       if (!base::CountWork(kWorkOfSelector)) return nullptr;
@@ -61,7 +62,7 @@ const ExceptionScope* FirstThatNames(const ExceptionScopes& exceptions, const Va
   return nullptr;
 }
 
-// Whether `test` holds for a container of the object.
+// Returns true if `test` holds for any container of the object.
 bool HasContainer(const Value& object, absl::FunctionRef<bool(const Value&)> test) {
   bool found = false;
   VisitPodSpecsOf(object, [&](const Value& spec, const doc::Path& /*path*/) {
@@ -74,11 +75,11 @@ bool HasContainer(const Value& object, absl::FunctionRef<bool(const Value&)> tes
   return found;
 }
 
-// Gives the exception for which a container is left out, or null.
+// Returns the exception that exempts a container, or null if there is none.
 using ExceptionOfContainer = absl::FunctionRef<const ExceptionScope*(const Value&)>;
 
-// An object without its exempt containers. A Pod spec that would have no regular container left
-// stays whole, unless `may_empty`.
+// Holds an object without its exempt containers. If all regular containers of a Pod spec are
+// exempt, that spec stays unchanged, unless `may_empty` is true.
 struct Remainder {
   Remainder(const Value& whole, ExceptionOfContainer exception_of, bool may_empty,
             base::Arena& arena)
@@ -113,8 +114,9 @@ struct Remainder {
 
   Value object;
   std::vector<ExemptContainer> left_out;
-  std::vector<Value> containers;             // those of `left_out`
-  const ExceptionScope* emptying = nullptr;  // it would leave no regular container
+  std::vector<Value> containers;  // the containers that `left_out` describes
+  // An exception that would leave a Pod spec without regular containers, or null.
+  const ExceptionScope* emptying = nullptr;
 };
 
 bool Objects(Outcome outcome) { return outcome == Outcome::kFail || outcome == Outcome::kError; }
@@ -136,7 +138,8 @@ class ContainerJudge {
     }
   }
 
-  // `rejudged` makes an update count as a creation, whatever the exceptions are.
+  // Evaluates the rule as often as needed, and returns the result that counts. If `rejudged` names
+  // a container, an update is also validated as a creation, whatever the exceptions are.
   ContainerDecision Decide(absl::FunctionRef<ExceptionScopes(RequestContext&)> grant,
                            std::string_view rejudged) {
     ContainerDecision real = Record(evaluate_(context_, nullptr));
@@ -161,7 +164,7 @@ class ContainerJudge {
   template <typename Call>
   std::invoke_result_t<Call, RequestContext&> Inside(match::AdmissionRequest request, Call call) {
     RequestContext inner(request, context_);
-    inner.observer = nullptr;  // the real request alone is shown
+    inner.observer = nullptr;  // explanations show only the real request
     inner.silences = nullptr;
     inner.may_exempt_pod_creator = context_.may_exempt_pod_creator;
     return call(inner);
@@ -179,8 +182,8 @@ class ContainerJudge {
         Inside(request, [&](RequestContext& inner) { return evaluate_(inner, leave_out); }));
   }
 
-  // `now` and `before` choose the containers that the new and the old object lose. `whole` is the
-  // result with all containers, which objects.
+  // Evaluates the rule without exempt containers. `now` and `before` select the containers to
+  // remove from the new and the old object. `whole` is the failure or error with all containers.
   ContainerDecision EvaluateRest(ContainerDecision whole, const match::AdmissionRequest& request,
                                  ExceptionOfContainer now, ExceptionOfContainer before,
                                  bool may_empty) {
@@ -198,7 +201,7 @@ class ContainerJudge {
     ContainerDecision rest = Evaluate(request, &leave_out);
     const Value& subject = request.object.is_null() ? request.old_object : request.object;
     rest.left_out = Remainder(subject, now, may_empty, arena).left_out;
-    // `failurePolicy: Ignore` would admit an error.
+    // Never replace a failure with an error, which `failurePolicy: Ignore` would admit.
     if (rest.outcome != Outcome::kError || whole.outcome != Outcome::kFail) return rest;
     if (!rest.left_out.empty()) {
       whole.withheld =
@@ -208,7 +211,8 @@ class ContainerJudge {
     return whole;
   }
 
-  // `whole` is the result for the request with all its containers.
+  // Evaluates a failing request again without the containers of the granted exceptions. `whole` is
+  // the result with all containers.
   ContainerDecision Exempt(ContainerDecision whole, const match::AdmissionRequest& request) {
     const auto is_granted = [&](const Value& one) { return FirstThatNames(granted_, one); };
     const Remainder rest(request.object.is_null() ? request.old_object : request.object, is_granted,
@@ -225,8 +229,9 @@ class ContainerJudge {
     return Exempt(Evaluate(creation), creation);
   }
 
-  // The rule may tolerate the rest because the old object fails it without its containers, as when
-  // it requires them. But an old object that complies as it is has no violation to tolerate.
+  // Applies the exceptions to a failing update. Without the exempt containers, the old object may
+  // fail too, as when the rule requires them, and the rule would then tolerate the update. So if
+  // the real old object complies, the update is also validated as a creation.
   ContainerDecision ExemptUpdate(const ContainerDecision& real) {
     ContainerDecision out = Exempt(real, request_);
     if (!out.is_exempt() ||
@@ -236,9 +241,10 @@ class ContainerJudge {
     return Objects(created.outcome) ? created : out;
   }
 
-  // An update may pass because the old object failed too. That must not be for a container that an
-  // exception names, whether or not the exception holds for this request. Where it does not hold,
-  // the container is tolerated only while it stays as it is.
+  // Rechecks an update that may have passed only because the old object failed too. That old
+  // failure must not come from a container that an exception names, whether or not the exception
+  // applies to this request. If it does not apply, the container is tolerated only while it is
+  // unchanged.
   ContainerDecision Tolerated(const ContainerDecision& real) {
     const auto before = [&](const Value& one) { return FirstThatNames(named_, one); };
     const auto now = [&](const Value& one) {
@@ -252,13 +258,15 @@ class ContainerJudge {
     const ContainerDecision created = Evaluate(CreationOf(request_.object, request_));
     if (!Objects(created.outcome)) return real;
     ContainerDecision rest = EvaluateRest(created, request_, now, before, old.emptying != nullptr);
-    // Otherwise a Pod whose exception is withheld could not even lose a finalizer.
+    // Keep the original result for an unchanged object. Otherwise a Pod whose exception cannot be
+    // applied could not even lose a finalizer.
     if (!rest.withheld.empty() && IsUnchanged(request_.object, request_.old_object)) return real;
     return Objects(rest.outcome) ? rest : real;
   }
 
-  // A container that an exception has named, and that gets an image which is not exempt. One that
-  // has expired, or whose conditions no longer hold, may still be why the container is running.
+  // Returns the name of a container that an exception named before this update, and whose new image
+  // is not exempt. This includes exceptions that have expired or whose conditions no longer hold,
+  // because they may still be why the container is running.
   std::string_view Leaving() const {
     const auto is_granted = [&](const Value& one) { return FirstThatNames(granted_, one); };
     const Remainder now(request_.object, is_granted, /*may_empty=*/false, context_.arena);
@@ -278,12 +286,13 @@ class ContainerJudge {
   RequestContext& context_;
   const match::AdmissionRequest& request_;
   RuleEvaluator evaluate_;
-  ExceptionScopes named_;    // that cover the namespace of the request
-  ExceptionScopes granted_;  // those of them that hold for it
+  ExceptionScopes named_;    // the exceptions that cover the request's namespace
+  ExceptionScopes granted_;  // the exceptions whose conditions hold for the request
   std::size_t evaluations_ = 0;
 };
 
-// Whether `test` holds for a key anywhere in a pattern. Readers bound the depth.
+// Returns true if `test` holds for any key in the pattern. The parsers limit the depth of the
+// recursion.
 bool HasPatternKey(const Value& part, bool (*test)(const pattern::AnchoredKey&)) {
   if (part.is_list())
     return std::ranges::any_of(part.as_list(),
@@ -294,7 +303,8 @@ bool HasPatternKey(const Value& part, bool (*test)(const pattern::AnchoredKey&))
          });
 }
 
-// Whether one path into a pattern leads through both. Readers bound the depth.
+// Returns true if some path into the pattern passes through both a global anchor and a list of
+// containers. The parsers limit the depth of the recursion.
 bool JoinsGlobalAnchorAndContainers(const Value& part, bool has_anchor, bool has_containers) {
   if (has_anchor && has_containers) return true;
   if (part.is_list()) {
@@ -311,8 +321,8 @@ bool JoinsGlobalAnchorAndContainers(const Value& part, bool has_anchor, bool has
          });
 }
 
-// Adds one to each index behind `list`, as in `containers[1]` or `containers/1`, that is at least
-// `removed`.
+// Corrects the indexes in `text` for an item that was removed from `list`. It adds one to each
+// index that is at least `removed`, in forms such as `containers[1]` or `containers/1`.
 std::string WithItemBack(std::string_view text, const std::string& list, std::size_t removed) {
   std::string out;
   for (std::size_t at = text.find(list); at != std::string_view::npos; at = text.find(list)) {
@@ -357,7 +367,8 @@ std::string_view ContainerDecision::Message(std::string_view message, base::Aren
 
 std::string_view ContainerDecision::RenumberedMessage(std::string_view message,
                                                       base::Arena& arena) const {
-  // A message does not say in a fixed way which of several templates it is about.
+  // Leave the message alone if containers were removed from several Pod templates, because it does
+  // not reliably say which template it is about.
   if (left_out.empty() || left_out.front().spec != left_out.back().spec) return message;
   std::string text(message);
   for (const ExemptContainer& container : left_out) {
@@ -380,7 +391,7 @@ std::string_view RejudgedContainer(const SelfService& terms,
   if (!terms.is_allowed || request.operation != match::Operation::kUpdate ||
       !request.kind.group.empty() || request.kind.kind != "Pod")
     return {};
-  // An update cannot reorder containers.
+  // An update cannot reorder a Pod's containers, so they are compared by position.
   for (const std::string_view list : kListsOfContainers) {
     const auto now = doc::Items(MapAt(request.object, "spec"), list);
     const auto before = doc::Items(MapAt(request.old_object, "spec"), list);

@@ -11,7 +11,7 @@ namespace portcullis::policy::kyverno {
 
 doc::Value CredentialsFor(const doc::Value& given, RequestContext& context,
                           std::string_view policy_namespace) {
-  constexpr std::size_t kMaxPodSecrets = 16;  // each costs an API call
+  constexpr std::size_t kMaxPodSecrets = 16;  // each Secret costs an API call
   doc::Value credentials = given.is_map() ? given : doc::Value::EmptyMap();
   if (!policy_namespace.empty())
     credentials =

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_POLICY_KYVERNO_COMMON_IMAGE_ACCESS_H_
 #define PORTCULLIS_POLICY_KYVERNO_COMMON_IMAGE_ACCESS_H_
 
-// What image policies of both families pass to provider::ImageVerifier, and check when they load.
+// Helpers with which classic and CEL image policies call provider::ImageVerifier, and check their
+// keys when they load.
 
 #include <string>
 #include <string_view>
@@ -12,14 +13,16 @@
 
 namespace portcullis::policy::kyverno {
 
-// A policy's registry credentials (an object or null), with the imagePullSecrets of the request's
-// Pod or Pod template as `podSecrets`, and the namespace of a namespaced policy as `tenant`.
+// Returns the policy's registry credentials (`given`, a map or null) with two additions.
+// `podSecrets` lists the imagePullSecrets of the request's Pod or Pod template, and `tenant` is the
+// namespace of a namespaced policy.
 doc::Value CredentialsFor(const doc::Value& given, RequestContext& context,
                           std::string_view policy_namespace = {});
-// Credentials with which the verifier ignores the results of earlier requests.
+// Returns the credentials with a flag that makes the verifier ignore its cached results.
 doc::Value WithoutCache(const doc::Value& credentials, base::Arena& arena);
 
-// ImageVerifier::VerifyAttestation, with at least one payload if it is verified.
+// Calls ImageVerifier::VerifyAttestation, and makes sure that a verified result has at least one
+// payload.
 provider::ImageCheck CheckAttestation(const provider::ImageVerifier& verifier,
                                       std::string_view image, const doc::Value& attestation,
                                       const doc::Value& attestor, const doc::Value& credentials,

@@ -14,14 +14,15 @@
 namespace portcullis::policy::kyverno {
 namespace {
 
-// The path to the Pod spec of one of Kubernetes' own kinds; empty for other kinds.
+// Returns the path to the Pod spec of a built-in kind, or an empty path for other kinds.
 std::span<const std::string_view> BuiltinPodSpecPath(const match::AdmissionRequest& request) {
   const std::string_view group = request.kind.group;
   if (!group.empty() && group != "apps" && group != "batch") return {};
   return PodSpecPath(request.kind.kind);
 }
 
-// Without those that image rules, kubectl and the Deployment controller rewrite.
+// Returns the annotations, except those that image rules, kubectl and the Deployment controller
+// rewrite.
 doc::Value AuthoredAnnotations(const doc::Value& metadata, base::Arena& arena) {
   doc::MapBuilder out;
   for (const auto& [key, value] : MapAt(metadata, "annotations").as_map()) {
@@ -34,7 +35,8 @@ doc::Value AuthoredAnnotations(const doc::Value& metadata, base::Arena& arena) {
   return out.Build(arena);
 }
 
-// The old spec, with those changes of the new one that only stop Pods.
+// Returns the old spec with only those changes of the new spec that stop Pods: fewer replicas,
+// lower parallelism, or `suspend`.
 doc::Value ScaledDown(doc::Value old_spec, const doc::Value& spec, base::Arena& arena) {
   for (const std::string_view name : {"replicas", "parallelism"}) {
     const doc::Value* wanted = doc::Member(spec, name);
@@ -48,7 +50,7 @@ doc::Value ScaledDown(doc::Value old_spec, const doc::Value& spec, base::Arena& 
   return doc::WithEntry(arena, old_spec, "suspend", *suspend);
 }
 
-// Whether pinning can have made `stored` of `written`.
+// Returns true if `stored` could be the image `written` with a digest pinned to it.
 bool IsPinnedFormOf(std::string_view stored, std::string_view written,
                     const RequestContext& context) {
   const std::size_t digest = stored.find("@sha256:");
@@ -84,7 +86,8 @@ bool EqualApartFromPins(const doc::Value& written, const doc::Value& stored,
          });
 }
 
-// Whether the update changes the map at `path` by more than the digests that it leaves out.
+// Returns true if the update changes the map at `path` in any way other than omitting pinned
+// digests.
 bool ChangesBelow(std::span<const std::string_view> path, const RequestContext& context) {
   doc::Value written = context.request.object;
   doc::Value stored = context.request.old_object;
@@ -114,7 +117,8 @@ bool StartsNothing(const RequestContext& context) {
   base::Arena& arena = context.arena;
   const doc::Value now = MapAt(request.object, "metadata");
   const doc::Value then = MapAt(request.old_object, "metadata");
-  // Rules select by labels and annotations, which no longer matters once the object is deleted.
+  // A change of labels or annotations may bring the object into a rule's scope. That no longer
+  // matters once the object is being deleted.
   if (then.StringAt("deletionTimestamp").empty() &&
       !(doc::DataEqual(MapAt(now, "labels"), MapAt(then, "labels")) &&
         doc::DataEqual(AuthoredAnnotations(now, arena), AuthoredAnnotations(then, arena))))
@@ -123,7 +127,8 @@ bool StartsNothing(const RequestContext& context) {
   if (!doc::DataEqual(spec, ScaledDown(MapAt(request.old_object, "spec"), spec, arena)))
     return false;
   if (!BuiltinPodSpecPath(request).empty()) return true;
-  // Other kinds may name images anywhere, also in their status.
+  // Other kinds may name images anywhere, even in their status, so compare their remaining fields
+  // too.
   const auto rest = [&](const doc::Value& object) {
     const doc::Value content = doc::WithoutEntry(arena, object, "metadata");
     return !doc::FieldAt(content, "spec").is_map() ? content
@@ -151,7 +156,8 @@ Pinning PinningOf(const RequestContext& context, doc::PathView path) {
     return {};
   const std::span<const std::string_view> pod_spec = BuiltinPodSpecPath(request);
   if (pod_spec.empty()) {
-    // Nobody knows which fields of another kind are immutable.
+    // It is unknown which fields of a custom kind are immutable, so an unchanged image is never
+    // pinned anew.
     constexpr std::string_view kSpecOnly[] = {"spec"};
     if (!is_unchanged && ChangesBelow(kSpecOnly, context)) return {};
   } else if (request.kind.kind != "Pod" && request.kind.kind != "Job" &&

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_POLICY_KYVERNO_COMMON_LITERALS_H_
 #define PORTCULLIS_POLICY_KYVERNO_COMMON_LITERALS_H_
 
-// A base class for code that spells out documents: Object({{"type", Text("Ready")}}). Values live
-// in the arena; field names are not copied. An instance belongs to one thread.
+// A base class with short helpers for building documents, as in Object({{"type", Text("Ready")}}).
+// Values live in the arena, and field names are not copied. Not thread-safe.
 
 #include <initializer_list>
 #include <span>

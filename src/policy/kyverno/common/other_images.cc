@@ -10,7 +10,7 @@
 namespace portcullis::policy::kyverno {
 namespace {
 
-// Those of a Pod, or of the template of a built-in workload.
+// Returns all containers of a Pod, or of a built-in workload's Pod template.
 std::vector<doc::Value> ContainersOfWorkload(const doc::Value& object) {
   doc::Value spec = doc::MapAt(object, "spec");
   for (const char* step : {"jobTemplate", "template"}) {
@@ -24,7 +24,8 @@ std::vector<doc::Value> ContainersOfWorkload(const doc::Value& object) {
   return out;
 }
 
-// A selector without a name is meant for any container from its repository.
+// Returns true if the selector names the container. A selector without a name is meant for any
+// container whose image is from its repository.
 bool IsMeantFor(const ContainerSelector& selector, const doc::Value& container) {
   if (!selector.name.empty()) return container.StringAt("name") == selector.name;
   return ContainerSelector{{}, selector.repository, {}, {}}.Matches(container);

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_POLICY_KYVERNO_COMMON_OTHER_IMAGES_H_
 #define PORTCULLIS_POLICY_KYVERNO_COMMON_OTHER_IMAGES_H_
 
-// Explains why an exception for one container does not apply, if that is because of the image. A
-// mutation that rewrites images is the usual cause. One request, one thread.
+// Explains that a container exception does not apply because the container has another image. The
+// usual cause is a mutation that rewrites images. Each call handles one request on one thread.
 
 #include <span>
 
@@ -12,8 +12,8 @@
 
 namespace portcullis::policy::kyverno {
 
-// Adds "namespace/name: reason" to `withheld` for each container that has the name which an
-// exception gives, but another image. It adds nothing unless the caller wants failures explained.
+// Adds "namespace/name: reason" to `withheld` for each container that an exception is meant for,
+// but whose image does not match. It adds nothing unless `context.explain_failures` is set.
 void ExplainOtherImages(std::span<const ExceptionScope* const> exceptions,
                         const RequestContext& context, TextList& withheld);
 

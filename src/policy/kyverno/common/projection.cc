@@ -40,7 +40,8 @@ base::Result<doc::Value> Projection::Evaluate(const doc::Value& data, base::Aren
     if (answer.ok()) return answer.value;
     return base::Error(base::ErrorCode::kInvalid, std::string(answer.error));
   }
-  // Ten times what the API server allows an expression: the data may be all objects of a kind.
+  // The limit is ten times what the API server allows an expression, because the data may hold all
+  // objects of a kind.
   constexpr std::uint64_t kProjectionCostLimit = 10'000'000;
   cel::MapActivation variables;
   variables.Bind("object", data);

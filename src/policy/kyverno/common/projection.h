@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_POLICY_KYVERNO_COMMON_PROJECTION_H_
 #define PORTCULLIS_POLICY_KYVERNO_COMMON_PROJECTION_H_
 
-// A named part of the data of a GlobalContextEntry, or of a test's mock of one. It is written in
-// CEL, as `expression`, or in JMESPath. Immutable, cheap to copy and thread-safe.
+// Extracts a named part from the data of a GlobalContextEntry, or from a test's mock of that data.
+// It is written in CEL or in JMESPath. Immutable, cheap to copy and thread-safe.
 
 #include <memory>
 #include <string_view>
@@ -20,17 +20,18 @@ namespace portcullis::policy::kyverno {
 
 class Projection {
  public:
-  // `item` has either `expression` or the field named `jmespath_field`. The path of an error is the
-  // name of the field that is wrong.
+  // Compiles `item`, which must have either a CEL `expression` or the field named `jmespath_field`.
+  // The path of an error is the name of the wrong field.
   static base::Result<Projection> Compile(const doc::Value& item, std::string_view jmespath_field);
 
-  // The result is plain data. It may point into `data`, `arena` and this projection.
+  // Applies the projection to `data`. The result has only JSON types, and may point into `data`,
+  // `arena` and this projection.
   base::Result<doc::Value> Evaluate(const doc::Value& data, base::Arena& arena) const;
 
  private:
   Projection() = default;
 
-  // Exactly one is set.
+  // Exactly one of these two pointers is set.
   std::shared_ptr<const cel::Program> cel_;
   std::shared_ptr<const jmespath::Expression> jmespath_;
 };

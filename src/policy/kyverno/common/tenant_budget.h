@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_POLICY_KYVERNO_COMMON_TENANT_BUDGET_H_
 #define PORTCULLIS_POLICY_KYVERNO_COMMON_TENANT_BUDGET_H_
 
-// The steps, work and memory that a tenant's exceptions share for one rule and request. They are
-// not the policy's, so a tenant cannot make a policy fail or keep the server busy. One thread.
+// TenantBudget limits the steps, work and memory that a tenant's exceptions may use together for
+// one rule and request. It is separate from the policy's budget, so a tenant cannot make a policy
+// fail or keep the server busy. Not thread-safe.
 
 #include <cstdint>
 #include <string_view>
@@ -19,8 +20,9 @@ inline constexpr std::string_view kTenantBudgetSpent =
 
 class TenantBudget final : private base::WorkMeter {
  public:
-  // Evaluates one exception to `request`. What `ask` allocates from the context that it gets ends
-  // with the budget. False: the budget is spent, and what `ask` has found means nothing.
+  // Calls `ask`, which evaluates one exception for `request`. Memory that `ask` allocates from its
+  // context lives only as long as this budget. Returns false if the budget is spent, and the caller
+  // must then ignore what `ask` found.
   bool Run(RequestContext& request, absl::FunctionRef<void(RequestContext&)> ask) {
     constexpr std::uint32_t kStepsOfAsking = 20;
     if (is_spent_) return false;
@@ -51,7 +53,8 @@ class TenantBudget final : private base::WorkMeter {
     if (!is_spent_) work_ -= units;
     return !is_spent_;
   }
-  // The meter of the request must see this work too, to move a slow request off its event loop.
+  // Also report the work to the request's meter, which needs it to move a slow request off the
+  // event loop.
   bool AllowsMore(std::uint64_t units) override {
     const bool outer_allows = outer_ == nullptr || outer_->Count(units);
     is_spent_ = is_spent_ || !outer_allows || units > counted_work_;
@@ -62,8 +65,8 @@ class TenantBudget final : private base::WorkMeter {
 
   base::Arena arena_;
   std::uint64_t steps_ = 20'000;
-  std::uint64_t work_ = 1'000'000;          // ten milliseconds at worst
-  std::uint64_t counted_work_ = 4'000'000;  // of comparisons and other small steps
+  std::uint64_t work_ = 1'000'000;          // units left for large calls; 10 ms at worst
+  std::uint64_t counted_work_ = 4'000'000;  // units left for comparisons and other small steps
   base::WorkMeter* outer_ = nullptr;
   bool is_spent_ = false;
 };

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_POLICY_KYVERNO_COMMON_WARNING_LINE_H_
 #define PORTCULLIS_POLICY_KYVERNO_COMMON_WARNING_LINE_H_
 
-// The API server drops a warning that has a control character, such as a tab or a line break, or
-// bytes that are not UTF-8.
+// Makes a text safe to send as an admission warning. The API server drops a warning that has a
+// control character, such as a tab or a line break, or bytes that are not UTF-8.
 
 #include <cstddef>
 #include <string_view>
@@ -13,7 +13,8 @@
 
 namespace portcullis::policy {
 
-// A copy of `text` in `arena`, with a space in place of each control character.
+// Returns a copy of `text` in `arena` that is valid UTF-8, is short enough, and has a space in
+// place of each control character.
 inline std::string_view WarningLine(std::string_view text, base::Arena& arena) {
   // The API server would cut a warning of more than 4,096 characters to 256, without saying so.
   constexpr std::size_t kLongestWarning = 3500;

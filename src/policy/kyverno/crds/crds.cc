@@ -21,7 +21,7 @@ struct PrinterColumn {
   std::string_view name;
   std::string_view type;
   std::string_view path;
-  bool wide = false;  // only with `kubectl get -o wide`
+  bool wide = false;  // shown only by `kubectl get -o wide`
 };
 
 constexpr PrinterColumn kAgeColumn = {"Age", "date", ".metadata.creationTimestamp"};
@@ -50,10 +50,10 @@ constexpr PrinterColumn kGlobalEntryColumns[] = {
 };
 constexpr PrinterColumn kExceptionColumns[] = {kAgeColumn};
 
-// The loaders assume the same values. Stored objects need them for printer columns, and for
-// policies and tools that read policies.
+// A default that the CRDs declare for a field. The loaders assume the same values. Stored objects
+// need them for printer columns, and for policies and tools that read policies.
 struct SchemaDefault {
-  std::string_view path_suffix;  // of `KIND.spec.rules.name`, which has no list indexes
+  std::string_view path_suffix;  // the end of a path such as `KIND.spec.rules.name`
   std::string_view json;
 };
 

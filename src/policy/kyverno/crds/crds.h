@@ -1,14 +1,15 @@
 #ifndef PORTCULLIS_POLICY_KYVERNO_CRDS_CRDS_H_
 #define PORTCULLIS_POLICY_KYVERNO_CRDS_CRDS_H_
 
-// CRDs for the kinds of kyverno.io and policies.kyverno.io, generated from the field tables that
+// Generates the CRDs for the kinds of kyverno.io and policies.kyverno.io from the field tables that
 // the loaders use. Names, versions, storage versions and defaults are those of Kyverno 1.19, so
 // either set of CRDs can replace the other without migrating stored objects.
 //
-// Every object preserves unknown fields. A pruned `exlude` would silently change what a policy
-// means; a preserved one reaches the policy webhook, which denies it.
+// Every object in the schemas preserves unknown fields. If the API server pruned a misspelt
+// `exlude`, the policy's meaning would silently change. A preserved field reaches the policy
+// webhook, which denies it.
 //
-// Pure function, thread-safe.
+// The function is pure and thread-safe.
 
 #include <vector>
 
@@ -17,7 +18,7 @@
 
 namespace portcullis::policy::kyverno {
 
-// The documents live in `arena`.
+// Returns the CRDs, which live in `arena`.
 std::vector<doc::Value> PolicyCrds(base::Arena& arena);
 
 }  // namespace portcullis::policy::kyverno

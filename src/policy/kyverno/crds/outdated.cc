@@ -41,7 +41,8 @@ class CrdComparison {
   }
 
  private:
-  // The depth is that of our own schema.
+  // Records the fields of our schema that the installed schema drops or refuses. The recursion goes
+  // only as deep as our own schema.
   void Compare(const doc::Value& ours, const doc::Value& theirs, const std::string& path) {
     const std::string_view type = ours.StringAt("type");
     if (type.empty() || theirs.StringAt("type").empty()) return;
@@ -69,13 +70,15 @@ class CrdComparison {
     }
   }
 
-  // Both are the schemas of the object that has the field.
+  // Handles a field that the installed CRD does not declare. `ours` and `theirs` are the schemas of
+  // the object that has the field.
   void AddUndeclared(const doc::Value& ours, const doc::Value& theirs, const std::string& field) {
     if (!doc::BoolAt(theirs, "x-kubernetes-preserve-unknown-fields")) {
       dropped_.insert(field);
       return;
     }
-    // The new field may take the place of one that used to be required.
+    // The field is preserved. But it may replace a field that the installed CRD still requires, and
+    // a policy would then be refused.
     const std::vector<std::string> required = doc::StringsAt(ours, "required");
     for (const std::string& name : doc::StringsAt(theirs, "required")) {
       if (std::ranges::count(required, name) == 0)

@@ -24,12 +24,15 @@ using doc::Value;
 
 // The CRDs reject a longer message in a condition.
 constexpr std::size_t kMaxConditionCharacters = 32768;
-// Generated rules triple the size of a policy, and etcd stores 1.5 MiB. Readiness matters more.
+// Autogen rules beyond this size are left out of the status, so that readiness can still be
+// written. They triple the size of a policy, and etcd stores only 1.5 MiB.
 constexpr std::size_t kMaxAutogenBytes = std::size_t{512} << 10;
-// Each resource costs three access reviews, and a rule is a product of three lists.
+// The number of resources is limited, because each costs three access reviews, and one rule names
+// every combination of its groups, versions and resources.
 constexpr std::size_t kMaxReportedResources = 256;
 
-// Null unless the document is a Kyverno policy that reports readiness.
+// Returns the policy's kind, or null unless the document is a Kyverno policy that reports
+// readiness.
 const PolicyKind* KindWithStatus(const Value& policy) {
   const PolicyKind* kind = FindPolicyKind(policy.StringAt("kind"));
   if (kind == nullptr || kind->family == Family::kNative || kind->verb == Verb::kDelete) {
@@ -123,7 +126,8 @@ class PolicyStatusBuilder : DocumentLiterals {
                                  "AdmissionPolicy: ", facts_.not_generated}));
   }
 
-  // `stored` holds the current `conditions`.
+  // Builds a condition. It keeps the `lastTransitionTime` from the `conditions` in `stored` if the
+  // status is unchanged.
   Value Condition(const Value& stored, std::string_view type, bool holds,
                   std::string_view message) {
     const std::string_view status = holds ? "True" : "False";
@@ -139,8 +143,8 @@ class PolicyStatusBuilder : DocumentLiterals {
                                     {"reason", Text(holds ? "Succeeded" : "Failed")},
                                     {"message", Message(message)},
                                     {"lastTransitionTime", Text(since)}});
-    // With this, `kubectl wait` does not mistake the previous version's readiness for the new
-    // one's.
+    // Add `observedGeneration`, so that `kubectl wait` does not mistake the previous version's
+    // readiness for that of the new version.
     const Value* generation = doc::LookupKeys(policy_, {"metadata", "generation"});
     if (generation == nullptr || !generation->is_int()) return condition;
     return doc::WithEntry(arena(), condition, "observedGeneration", *generation);
@@ -156,7 +160,7 @@ class PolicyStatusBuilder : DocumentLiterals {
     if (!facts_.unmet.empty()) conditions.Add(Condition(stored, kType, false, facts_.unmet));
   }
 
-  // Conditions that are there only while they are false.
+  // Adds the conditions that report problems. They are present only while they are false.
   void AddProblems(const Value& stored, doc::ListBuilder& conditions) {
     if (!facts_.unreachable.empty())
       conditions.Add(Condition(stored, "Reachable", false, facts_.unreachable));
@@ -256,7 +260,8 @@ std::vector<ReportedResource> ReportedResources(const doc::Value& policy) {
   }
   std::vector<ReportedResource> out =
       ResourcesOfRules(doc::MapAt(SpecOf(policy), "matchConstraints"));
-  // No scan reads a subresource, and `get` on pods/exec would allow running commands.
+  // Leave out subresources. No scan reads them, and `get` on pods/exec would allow running
+  // commands.
   std::erase_if(
       out, [](const ReportedResource& one) { return one.resource.find('/') != std::string::npos; });
   return out;

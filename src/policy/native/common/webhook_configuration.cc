@@ -43,7 +43,8 @@ void AddBelow(const std::string& path, base::ErrorList found, FieldErrors& error
   }
 }
 
-// In the order of the API server's errors. Returns the match conditions.
+// Validates one webhook, and returns its compiled match conditions. The checks run in the order in
+// which the API server reports errors.
 std::vector<NamedExpression> ValidateHook(const doc::Value& hook, const std::string& path,
                                           FieldErrors& errors) {
   constexpr std::int64_t kMaxTimeout = 30;

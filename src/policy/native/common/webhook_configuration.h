@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_POLICY_NATIVE_COMMON_WEBHOOK_CONFIGURATION_H_
 #define PORTCULLIS_POLICY_NATIVE_COMMON_WEBHOOK_CONFIGURATION_H_
 
-// The API server's validation of a MutatingWebhookConfiguration or ValidatingWebhookConfiguration
+// Validates a MutatingWebhookConfiguration or ValidatingWebhookConfiguration as the API server does
 // (docs/spec/kubernetes-admission.md 4.1).
 
 #include <vector>
@@ -15,8 +15,8 @@ namespace portcullis::policy::native {
 // The compiled matchConditions of each entry of `webhooks`.
 using WebhookConditions = std::vector<std::vector<NamedExpression>>;
 
-// The errors and the stored object go to `report`, which lives as long as `arena`. The result is
-// empty if the configuration is invalid.
+// Returns the compiled match conditions, or an empty list if the configuration is invalid. The
+// errors and the object as it would be stored go into `report`, whose values live in `arena`.
 WebhookConditions ValidateWebhookConfiguration(const SourceDocument& document, LoadMode mode,
                                                base::Arena& arena, LoadReport& report);
 
