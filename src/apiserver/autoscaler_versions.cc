@@ -17,8 +17,8 @@ constexpr std::string_view kMetricsAnnotation = "autoscaling.alpha.kubernetes.io
 constexpr std::string_view kBehaviorAnnotation = "autoscaling.alpha.kubernetes.io/behavior";
 constexpr std::int64_t kDefaultCpuUtilization = 80;
 
-// The fields of a metric's source that differ between the versions, as JSON Pointers. Of the
-// targets of one source, the last that is set gives the target's type.
+// Maps a field of a metric source between v1 and v2, with both paths as JSON Pointers. If a source
+// sets several targets, the last one in the table decides the target's type.
 struct MetricField {
   std::string_view source, v1, v2, target_type;
 };
@@ -64,7 +64,8 @@ Value ConvertedMetric(const Value& metric, bool to_v2, base::Arena& arena) {
   return out;
 }
 
-// The utilization of a metric on the CPU of the Pods, which v1 has a field for.
+// Returns the target utilization if the metric is about the Pods' CPU, and null otherwise. Only
+// this metric has its own field in v1.
 const Value* CpuUtilization(const Value& metric) {
   const Value* resource = doc::Member(metric, "resource");
   if (metric.StringAt("type") != "Resource" || resource == nullptr ||
@@ -88,7 +89,8 @@ Value WithJsonAnnotation(const Value& object, std::string_view key, const Value&
       .value_or(object);
 }
 
-// Removes the annotation. Null if it is missing or no JSON, which the API server ignores too.
+// Removes the annotation from `object`, and returns its parsed value. Returns null if the
+// annotation is missing or is not JSON, which the API server ignores too.
 Value TakeJsonAnnotation(Value& object, std::string_view key, base::Arena& arena) {
   const Value* annotations = doc::LookupKeys(object, {"metadata", "annotations"});
   if (annotations == nullptr || doc::Member(*annotations, key) == nullptr) return {};
@@ -99,7 +101,8 @@ Value TakeJsonAnnotation(Value& object, std::string_view key, base::Arena& arena
   return out;
 }
 
-// The API server writes the behavior with the names of Go's fields, and with null for unset ones.
+// Lowers the first letter of each key, and drops null fields. The API server writes the `behavior`
+// annotation with Go's field names, and with null for unset fields.
 Value WithJsonNames(const Value& value, int depth, base::Arena& arena) {
   constexpr int kDepthOfBehavior = 4;
   if (depth > kDepthOfBehavior) return value;
@@ -172,7 +175,7 @@ Value AutoscalerToV2(Value object, base::Arena& arena) {
   if (const Value* status = doc::Member(object, "status"); status != nullptr && status->is_map()) {
     Value changed = doc::WithoutEntry(arena, *status, "currentCPUUtilizationPercentage");
     changed = doc::WithEntry(arena, changed, "currentMetrics", Value::Null());
-    // v1 always writes this number, v2 leaves a zero out.
+    // autoscaling/v1 always writes `currentReplicas`, but v2 omits it if it is zero.
     const Value* replicas = doc::Member(changed, "currentReplicas");
     if (replicas != nullptr && replicas->is_int() && replicas->as_int() == 0)
       changed = doc::WithoutEntry(arena, changed, "currentReplicas");

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_APISERVER_AUTOSCALER_VERSIONS_H_
 #define PORTCULLIS_APISERVER_AUTOSCALER_VERSIONS_H_
 
-// HorizontalPodAutoscalers between autoscaling/v1 and v2. What v1 has no field for stands in
-// annotations. The caller sets `apiVersion`. Pure; results live in the arena.
+// Converts HorizontalPodAutoscalers between autoscaling/v1 and v2. Settings for which v1 has no
+// field are kept in annotations. The caller sets `apiVersion`. The functions are pure, and their
+// results live in the arena.
 
 #include "base/arena.h"
 #include "doc/value.h"

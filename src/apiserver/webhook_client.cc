@@ -83,7 +83,8 @@ base::ErrorList CheckWebhookClient(const doc::Value& client_config) {
     CheckWebhookUrl(client_config.StringAt("url"), errors);
     return errors;
   }
-  // Go parity: the server takes one for the other.
+  // The API server reports a missing namespace as a missing name, and the reverse. This does the
+  // same.
   if (service->StringAt("namespace").empty()) errors.push_back(MissingClientValue("service.name"));
   if (service->StringAt("name").empty()) errors.push_back(MissingClientValue("service.namespace"));
   const doc::Value* written = doc::Member(*service, "port");
@@ -103,7 +104,7 @@ bool IsKnownReviewVersion(const doc::Value& version) {
 
 base::ErrorList CheckReviewVersions(const doc::Value& versions) {
   base::ErrorList errors;
-  if (!versions.is_list()) return errors;  // a decoding error
+  if (!versions.is_list()) return errors;  // the decoder reports the wrong type
   std::set<std::string_view> seen;
   std::size_t index = 0;
   for (const doc::Value& item : versions.as_list()) {

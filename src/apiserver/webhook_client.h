@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_APISERVER_WEBHOOK_CLIENT_H_
 #define PORTCULLIS_APISERVER_WEBHOOK_CLIENT_H_
 
-// What the API server requires of any webhook that it calls, for admission or for the conversion of
-// custom resources. Values have their defaults. The paths of errors start at the given value. Pure.
+// Validates the settings of an admission or conversion webhook as the API server does. The values
+// must already have their defaults. The field paths in errors are relative to the given value. All
+// functions are pure.
 
 #include "base/error.h"
 #include "doc/value.h"
@@ -11,7 +12,7 @@ namespace portcullis::apiserver {
 
 base::ErrorList CheckWebhookClient(const doc::Value& client_config);
 
-// A list, not empty, of the versions in which the webhook takes reviews.
+// Validates the list of review versions that a webhook accepts. The list must not be empty.
 base::ErrorList CheckReviewVersions(const doc::Value& versions);
 bool IsKnownReviewVersion(const doc::Value& version);
 

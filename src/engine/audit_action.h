@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_ENGINE_AUDIT_ACTION_H_
 #define PORTCULLIS_ENGINE_AUDIT_ACTION_H_
 
-// Tells from a policy's results that it could not have denied a request. Pure functions.
+// Tells from a policy's results whether the policy only audits or warns, and so could not have
+// denied the request. All functions are pure.
 
 #include <algorithm>
 #include <cstddef>
@@ -24,8 +25,8 @@ inline std::vector<std::string_view> RuleNamesInSet(const PolicySet& set,
   return {};
 }
 
-// The policy's action, if `rows` prove that it only audits or warns. Otherwise nothing: a rule or a
-// binding that has no result may enforce.
+// Returns the policy's action if the results in `rows` prove that it only audits or warns.
+// Otherwise returns an empty string, because a rule or a binding without a result might enforce.
 inline std::string_view ProvenAuditAction(const PolicySet& set, const policy::PolicyInfo& info,
                                           std::span<const policy::ResultRow> rows) {
   if (info.type == nullptr || info.type->family == policy::Family::kNative) return {};

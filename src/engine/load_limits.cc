@@ -112,7 +112,7 @@ void LoadWithinLimits(policy::FamilyLoader& loader, const policy::SourceDocument
   go::RegexBudget regexes(limit.instructions);
   out.loaded = loader.Add(document, out.mode, out.arena, out.report);
   if (meter && meter->has_refused()) {
-    out.report.errors.clear();  // they mean nothing
+    out.report.errors.clear();  // errors after an interruption are meaningless
     return reject(meter->is_out_of_memory() ? kSpecTakesTooMuchMemory
                                             : "its expressions are too complex to compile");
   }

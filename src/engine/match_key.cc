@@ -6,7 +6,8 @@
 namespace portcullis::engine {
 namespace {
 
-// Seven bits a byte; the high bit says that more follow.
+// Appends the number as a varint: each byte has seven bits, and its high bit says that more bytes
+// follow.
 void AddToKey(std::size_t number, std::string& key) {
   for (; number >= 0x80; number >>= 7) key += static_cast<char>(number | 0x80);
   key += static_cast<char>(number);
@@ -22,7 +23,8 @@ void AddToKey(std::string_view text, std::string& key) {
 std::string MatchKey(std::span<const match::Rule> rules) {
   std::string key;
   AddToKey(rules.size(), key);
-  // The binding stops compiling when a rule gets a member that the key would lack.
+  // This structured binding stops compiling if match::Rule gets a new member, so that the key
+  // cannot miss it.
   for (const auto& [groups, versions, resources, names, operations, scope] : rules) {
     for (const auto* list : {&groups, &versions, &names}) {
       AddToKey(list->size(), key);

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_ENGINE_MATCH_KEY_H_
 #define PORTCULLIS_ENGINE_MATCH_KEY_H_
 
-// Keys for maps from what a policy matches to something that follows from it. Thousands of tenants'
-// policies usually match in only a few ways. Only equal arguments have equal keys. Pure functions.
+// Serializes a policy's match rules into a map key, so that policies that match the same requests
+// can share a computed result. Thousands of tenants' policies usually match in only a few ways.
+// Different arguments always have different keys. The functions are pure.
 
 #include <span>
 #include <string>

@@ -26,7 +26,7 @@ doc::Value WithWrittenState(doc::Value created, const doc::Value& manifest, base
 
 void WithdrawSparedChanges(const match::AdmissionRequest& request, std::size_t first_row,
                            policy::Verdict& verdict) {
-  // Every installation excludes these two.
+  // Every installation excludes these two namespaces.
   const bool is_excluded = request.ns == "kube-system" || request.ns == "kube-node-lease";
   const bool is_terminating =
       !doc::MapAt(request.object, "metadata").StringAt("deletionTimestamp").empty();

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_ENGINE_PREVIEW_H_
 #define PORTCULLIS_ENGINE_PREVIEW_H_
 
-// Makes a report show what the controllers would do. They do not see an admission request: they
-// read the stored object, with its status and its age. Pure functions.
+// Helps a report to predict what the background controllers would do. They do not see an admission
+// request, but read the stored object, with its status and its age. All functions are pure.
 
 #include <cstddef>
 
@@ -13,14 +13,16 @@
 
 namespace portcullis::engine {
 
-// Whether the manifest was read from a cluster, which has given it a UID.
+// Returns true if the manifest was exported from a cluster, which shows in its UID.
 bool IsExported(const doc::Value& manifest);
 
-// Returns `created` with the status and timestamps that `manifest` states. A CREATE resets those.
+// Returns `created` with the status and timestamps from `manifest`, which a simulated CREATE has
+// reset.
 doc::Value WithWrittenState(doc::Value created, const doc::Value& manifest, base::Arena& arena);
 
-// Takes back what the controllers would not do for an existing object, and turns the passes from
-// `first_row` on into skips that say why.
+// Removes the changes that the controllers would not make, because the object is in an excluded
+// namespace or is already being deleted. The affected passing rows from `first_row` on become skips
+// that give the reason.
 void WithdrawSparedChanges(const match::AdmissionRequest& request, std::size_t first_row,
                            policy::Verdict& verdict);
 

@@ -1,4 +1,4 @@
-// RecordWarnings of evaluate.h.
+// Implements RecordWarnings, which evaluate.h declares.
 
 #include <algorithm>
 
@@ -8,10 +8,13 @@
 namespace portcullis::engine {
 namespace {
 
-constexpr std::size_t kTotalLimit = 4096;    // code points of all warnings
-constexpr std::size_t kTruncatedSize = 256;  // of each, once the total is exceeded
+// The maximum number of code points in all warnings together.
+constexpr std::size_t kTotalLimit = 4096;
+// Once the total is exceeded, each warning is cut to this many code points.
+constexpr std::size_t kTruncatedSize = 256;
 
-// What an arena's list holds stays when the list goes.
+// Returns a view of the list's items. They live in the arena, so the view stays valid after the
+// list is destroyed.
 std::span<const std::string_view> InArena(const base::ArenaVector<std::string_view>& list) {
   return {list.data(), list.size()};
 }
@@ -50,7 +53,7 @@ std::span<const std::string_view> RecordWarnings(std::span<const std::string_vie
     total += truncating ? std::min(info.runes, kTruncatedSize) : info.runes;
   };
   for (const std::string_view text : texts) {
-    // The one that goes over the limit is still sent.
+    // The warning that crosses the limit is still sent, but no later one is.
     if (truncating && total >= kTotalLimit) break;
     const Decoded info = Inspect(text);
     if (text.empty() || !info.printable) continue;
@@ -60,7 +63,7 @@ std::span<const std::string_view> RecordWarnings(std::span<const std::string_vie
       add(text, info);
       continue;
     }
-    // Everything so far is sent again in its short form.
+    // The limit is exceeded, so start again and truncate every warning.
     truncating = true;
     total = 0;
     out.clear();

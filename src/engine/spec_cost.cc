@@ -22,14 +22,16 @@ namespace {
 
 using policy::kyverno::classic::MarkedPatch;
 
-// The memory that compiling takes at worst, with the rules for Pod controllers. tests/growth checks
-// that the sum is no underestimate.
+// The worst-case bytes that compiling each element takes, including the rules generated for Pod
+// controllers. tests/growth checks that their sum is not an underestimate.
 constexpr std::size_t kMemoryOfValue = 1300;
 constexpr std::size_t kMemoryOfTextByte = 24;
 constexpr std::size_t kMemoryOfExpression = 8000;
 constexpr std::size_t kMemoryOfCelByte = 360;
-constexpr std::size_t kMemoryOfWildcard = 16'000;  // in a glob, which becomes a regular expression
-constexpr std::size_t kMemoryOfKind = 500;         // that autogen adds to a list of kinds
+// Each wildcard in a glob costs this much, because the glob becomes a regular expression.
+constexpr std::size_t kMemoryOfWildcard = 16'000;
+// Each kind that autogen adds to a list of kinds costs this much.
+constexpr std::size_t kMemoryOfKind = 500;
 constexpr std::size_t kLongestSpecPath = 1024;
 
 std::size_t CountAnyOf(std::string_view text, std::string_view characters) {
@@ -41,7 +43,8 @@ std::size_t MemoryOfCel(std::string_view text) {
   return kMemoryOfExpression + text.size() * kMemoryOfCelByte;
 }
 
-// What a string takes because the field `key` holds an expression.
+// Returns the extra memory for `text` if the field `key` holds a CEL expression or a glob, and
+// otherwise 0.
 std::size_t MemoryOfField(std::string_view key, std::string_view text) {
   if (key == "expression" || key.ends_with("Expression")) return MemoryOfCel(text);
   if (key == "glob") return MemoryOfCel(text) + CountAnyOf(text, "*?[{,") * kMemoryOfWildcard;
@@ -61,7 +64,7 @@ std::size_t MemoryOfVariables(const std::vector<variables::Piece>& pieces) {
 
 std::size_t MemoryOfPlaceholders(std::string_view text) {
   std::vector<policy::kyverno::Segment> segments;
-  std::string error;  // the loader reports it
+  std::string error;  // ignored here; the loader reports it
   policy::kyverno::SplitPlaceholders(text, segments, error);
   std::size_t memory = 0;
   for (const policy::kyverno::Segment& segment : segments) {
@@ -81,7 +84,8 @@ class SpecWalk {
         memory_of_autogen_kinds_(CountAnyOf(AutogenKindsOf(policy), ",") * kMemoryOfKind +
                                  AutogenKindsOf(policy).size() * kMemoryOfTextByte) {}
 
-  // `key` is the name of the field that holds `value`, and `parent` that of the field above it.
+  // Charges the memory for `value` and everything in it. `key` is the name of the field that holds
+  // `value`, and `parent` is the name of the enclosing field.
   base::Result<void> Visit(const doc::Value& value, std::string_view key, std::string_view parent) {
     if (path_.size() > kLongestSpecPath)
       return Exceeded("the path of a field is longer than 1 KiB");
@@ -145,7 +149,8 @@ class SpecWalk {
     return {};
   }
 
-  // The loader reports invalid YAML.
+  // Charges the memory for embedded YAML. Invalid YAML is ignored here, because the loader reports
+  // it.
   base::Result<void> VisitYaml(std::string_view text) {
     base::Arena arena;
     return Visit(yaml::Parse(text, arena).value_or({}), {}, {});
@@ -154,7 +159,7 @@ class SpecWalk {
   const bool is_classic_;
   const std::size_t memory_of_autogen_kinds_;
   std::string path_ = "spec";
-  const MarkedPatch* patch_ = nullptr;  // whose YAML is being visited
+  const MarkedPatch* patch_ = nullptr;  // the patch whose YAML is being visited, or null
   bool is_in_template_ = false;
 };
 

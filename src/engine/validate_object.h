@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_ENGINE_VALIDATE_OBJECT_H_
 #define PORTCULLIS_ENGINE_VALIDATE_OBJECT_H_
 
-// The API server's own validation as a step of a request. Pure; results live in the arena.
+// Runs the API server's own validation of an object as one step of a request. The function is pure,
+// and its results live in the arena.
 
 #include "base/arena.h"
 #include "match/request.h"
@@ -9,8 +10,9 @@
 
 namespace portcullis::engine {
 
-// Validates a CREATE or UPDATE of an object itself, and no other request. Unless the objects are
-// `completed` already, it validates copies with their defaults.
+// Validates the object of a CREATE or UPDATE, and ignores other operations and subresources.
+// `completed` says that the objects already have their defaults. If it is false, copies with
+// defaults are validated.
 validation::Result ValidateObject(const match::AdmissionRequest& request, bool completed,
                                   const schema::TypeTable& types, base::Arena& arena);
 

@@ -10,7 +10,8 @@
 namespace portcullis::engine {
 namespace {
 
-// Whether the policy is about the request, had that been made for `resource`, whose kind is `kind`.
+// Returns true if the policy would match the request if it were made for `resource`, whose kind is
+// `kind`.
 bool NamesVersion(const policy::IndexEntry& entry, const match::AdmissionRequest& request,
                   const match::GroupVersionResource& resource, std::string_view kind) {
   const auto by_resource = [&](const match::Rule& rule) {
@@ -26,7 +27,8 @@ bool NamesVersion(const policy::IndexEntry& entry, const match::AdmissionRequest
   return std::ranges::any_of(entry.rules, by_resource) || std::ranges::any_of(entry.kinds, by_kind);
 }
 
-// A quick test, which is false for nearly every request.
+// Returns true if the policy may name the requested resource in another version or group. This is a
+// cheap first test, which is false for nearly every request.
 bool MayNameAnotherVersion(const policy::IndexEntry& entry,
                            const match::AdmissionRequest& request) {
   const auto by_resource = [&](const match::Rule& rule) {
@@ -74,7 +76,8 @@ const schema::Kind* VersionToConvertTo(const policy::IndexEntry& entry,
     return nullptr;
   const auto versions =
       match::EquivalentKinds(*context.types, request.resource.group, request.resource.resource);
-  // Nothing converts a built-in version that is not served. A CRD may be newer than `types`.
+  // A built-in version that is not served cannot be converted. A custom resource is let through,
+  // because its CRD may have gained the version after `types` was built.
   if (std::ranges::none_of(versions, [&](const schema::Kind* kind) {
         return kind->custom || kind->version == request.resource.version;
       }))
@@ -85,7 +88,9 @@ const schema::Kind* VersionToConvertTo(const policy::IndexEntry& entry,
     if (!NamesVersion(entry, request, resource, kind->kind) ||
         (!request.sub_resource.empty() && kind->FindSubresource(request.sub_resource) == nullptr))
       continue;
-    // A webhook that it shares may get another of its versions than it would get alone.
+    // The policy names the request's version, so it usually needs no conversion. But if the API
+    // server has converted the request for a shared webhook, the policy gets the first version that
+    // it names, as it would with its own webhook.
     if (resource == request.resource &&
         (first == nullptr || !was_converted || kind->has_conversion_webhook))
       return nullptr;

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_ENGINE_VERSIONS_H_
 #define PORTCULLIS_ENGINE_VERSIONS_H_
 
-// `matchPolicy: Equivalent` for policies that compare versions exactly. Each sees a request as if
-// it had a webhook of its own, for which the API server converts the objects. Pure functions.
+// Implements `matchPolicy: Equivalent` for policies that compare API versions exactly. Each such
+// policy sees a request as if it had a webhook of its own, for which the API server converts the
+// objects. All functions are pure.
 
 #include <optional>
 
@@ -12,21 +13,23 @@
 
 namespace portcullis::engine {
 
-// Whether the resource is built in and exists in no other version or group, as most do.
+// Returns true if the resource is built in and exists in only one version and group, as most do.
 bool HasOneVersion(const match::GroupVersionResource& resource);
 
-// The version of the requested resource that the policy names, if it does not name the version of
-// the request. Otherwise null.
+// Returns the version to which the request must be converted for this policy. Returns null if the
+// policy names the request's own version, or no equivalent one.
 const schema::Kind* VersionToConvertTo(const policy::IndexEntry& entry,
                                        const match::MatchContext& context);
 
-// Whether the API server has converted the objects for the webhook.
+// Returns true if the API server has converted the objects to another version for the webhook.
 bool WasConverted(const match::AdmissionRequest& request);
 
-// Whether only the API server can convert the objects of the request to that version.
+// Returns true if converting the request's objects to `version` needs a CRD's conversion webhook,
+// which only the API server can call.
 bool NeedsConversionWebhook(const match::AdmissionRequest& request, const schema::Kind& version);
 
-// The request in that version. Nullopt: the conversion is unknown.
+// Returns the request converted to `version`, or nullopt if Portcullis does not know the
+// conversion.
 std::optional<match::AdmissionRequest> InVersion(const match::MatchContext& context,
                                                  const schema::Kind& version, base::Arena& arena);
 

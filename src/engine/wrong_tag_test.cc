@@ -1,4 +1,4 @@
-// A value that is read as the wrong type fails the policy for which that happened.
+// Tests that reading a value as the wrong type fails only the policy that was being evaluated.
 
 #include <gtest/gtest.h>
 
@@ -48,7 +48,8 @@ class MisreadingTimer final : public policy::PolicyTimer {
   void Stop() override {}
 };
 
-// The policies `faulty` and `sound` both have these members in their spec, and admit the request.
+// Loads two policies with this spec, `faulty` and `sound`, which would both admit the request. A
+// value is misread while `faulty` runs, and only that policy must get an error.
 void ExpectMisreadFails(const std::string& version, const std::string& kind,
                         const std::string& spec, bool is_admitted = false) {
   SCOPED_TRACE(kind + spec);
