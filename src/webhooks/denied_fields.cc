@@ -19,8 +19,9 @@ bool DeniesRequest(const policy::ResultRow& row) {
          policy::Refuses(row.action);
 }
 
-// The name of the container that the path leads into. An injected container shifts the indexes, so
-// the path alone may not fit the client's manifest. Empty if that name is the field itself.
+// Returns the name of the container that the path leads into. An injected container shifts the
+// indexes, so the path alone may not match the client's manifest. The result is empty if the
+// failing field is the name itself.
 std::string_view ContainerOnPath(const doc::Value& object, std::string_view text) {
   const doc::Path path = doc::ParsePath(text).value_or({});
   for (std::size_t i = 0; i + 1 < path.size(); ++i) {
@@ -46,7 +47,8 @@ std::vector<std::string> DeniedFields(const engine::Snapshot& snapshot,
   }
   if (deniers.empty()) return {};
   options.places = true;
-  // Mutations run again too, so that the policies see the same object.
+  // In the validation phase, run only the denying policies. Otherwise run everything again, so that
+  // they see the same mutated object.
   if (options.part == engine::Part::kValidation)
     options.only = [&](const policy::PolicyInfo& policy) { return deniers.contains(&policy); };
   const engine::Answer again = engine::Evaluate(snapshot, request, options, arena);
@@ -57,7 +59,7 @@ std::vector<std::string> DeniedFields(const engine::Snapshot& snapshot,
     if (!DeniesRequest(row) || !deniers.contains(row.policy) || row.path.empty()) continue;
     std::string text = "policy " + row.policy->name;
     if (row.policy->type->has_rules) text.append("/").append(row.rule);
-    // A policy can compute a key of the path from a Secret.
+    // Mask the path, because a policy can compute one of its keys from a Secret.
     text.append(" failed at ").append(secrets.Masked(std::string(row.path)));
     if (const std::string_view name = ContainerOnPath(again.object, row.path); !name.empty())
       text.append(" (container ").append(name).append(")");

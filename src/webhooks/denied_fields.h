@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_WEBHOOKS_DENIED_FIELDS_H_
 #define PORTCULLIS_WEBHOOKS_DENIED_FIELDS_H_
 
-// Tells the client of a denied request which field broke each rule. Pure.
+// Tells the client of a denied request which field broke each rule. The function is pure.
 
 #include <string>
 #include <vector>
@@ -11,8 +11,8 @@
 
 namespace portcullis::webhooks {
 
-// One warning for each rule that denied the request because of a field. No warning has the field's
-// value. It evaluates those policies again, with the `options` that gave `denial`.
+// Returns one warning for each rule that denied the request because of a field. No warning includes
+// the field's value. It evaluates those policies again, so pass the `options` that gave `denial`.
 std::vector<std::string> DeniedFields(const engine::Snapshot& snapshot,
                                       const match::AdmissionRequest& request,
                                       engine::Options options, const engine::Answer& denial,

@@ -7,7 +7,8 @@
 namespace portcullis::webhooks {
 namespace {
 
-// Assumes that the hook is not called.
+// Returns why the API server does not call the webhook. The caller must already know that it is not
+// called.
 std::string WhyHookIsNotCalled(const Hook& hook, const HookMatch& found,
                                const match::MatchContext& context) {
   using State = policy::ConditionsResult::State;
@@ -30,7 +31,7 @@ std::string WhyHookIsNotCalled(const Hook& hook, const HookMatch& found,
 
 void ExplainedHooks::OnCompared(const Hook& hook, const HookMatch& found,
                                 const match::MatchContext& context) {
-  // The first round decides, because the second only repeats calls.
+  // Keep the reason from the first round, because reinvocation only repeats earlier calls.
   reasons_.try_emplace(&hook, WhyHookIsNotCalled(hook, found, context));
 }
 

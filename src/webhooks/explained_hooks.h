@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_WEBHOOKS_EXPLAINED_HOOKS_H_
 #define PORTCULLIS_WEBHOOKS_EXPLAINED_HOOKS_H_
 
-// Simulated webhooks that also tell why a request does not reach some of them. A reason describes
-// the object as the earlier webhooks have left it. Serves one policy set, on one thread.
+// Simulates webhooks, and also explains why a request does not reach some of them. A reason
+// describes the object as the earlier webhooks have left it. An instance serves one policy set on
+// one thread.
 
 #include <map>
 #include <string>
@@ -16,10 +17,11 @@ class ExplainedHooks final : public SimulatedHooks {
  public:
   struct NotCalled {
     const Hook* hook;
-    std::string reason;  // "operation CREATE is not in [UPDATE]"
+    std::string reason;  // such as "operation CREATE is not in [UPDATE]"
   };
 
-  // Call this after each request. The result is in the order in which the API server tries hooks.
+  // Returns the webhooks that the last request did not reach, in the order in which the API server
+  // tries them. Call it after each request.
   std::vector<NotCalled> TakeNotCalled(const match::MatchContext& context);
 
  private:

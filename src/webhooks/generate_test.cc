@@ -1,4 +1,5 @@
-// The webhooks that only `serve --register` adds. tests/cli has those of `webhooks generate`.
+// Tests the webhooks that only `serve --register` adds. tests/cli covers those of `webhooks
+// generate`.
 
 #include "webhooks/generate.h"
 
@@ -9,7 +10,7 @@
 namespace portcullis::webhooks {
 namespace {
 
-// Otherwise a valid policy or TTL label could be edited into an invalid one.
+// Updates must be checked too, or a valid policy or TTL label could be edited into an invalid one.
 TEST(GenerateConfigurations, WritesAreCheckedOnCreateAndOnUpdate) {
   base::Arena arena;
   WebhookTarget target;

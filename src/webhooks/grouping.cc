@@ -18,18 +18,22 @@ namespace {
 
 using doc::Value;
 
-// With these bounds a configuration stays below etcd's limit for one object. A filter may be stored
-// twice, in a webhook and its recovery webhook, and so may the condition that tells the two apart.
+// These bounds keep a webhook configuration below etcd's size limit for one object. A filter may be
+// stored twice: in a webhook, and in the fail-open copy that takes its housekeeping requests. So
+// may the condition that separates the two.
 constexpr std::size_t kMaxFilters = 128;
 constexpr std::size_t kMaxFilterBytes = 4096;
-constexpr std::size_t kMaxAllFilterBytes = std::size_t{320} << 10;  // with those conditions
-constexpr std::size_t kMaxTenantHooks = 24;                         // for each kind
+// This total includes the conditions that separate housekeeping requests.
+constexpr std::size_t kMaxAllFilterBytes = std::size_t{320} << 10;
+constexpr std::size_t kMaxTenantHooks = 24;  // for each policy kind
 constexpr std::size_t kMaxTenantRules = 32;
-constexpr std::size_t kMaxTenantCalls = 4;  // for the mutations of one kind in a namespace
+// The most webhook calls for the mutating policies of one kind in one namespace.
+constexpr std::size_t kMaxTenantCalls = 4;
 constexpr std::size_t kMaxSkippedRules = 2000;
-constexpr std::size_t kMaxOwnConditions = 48;  // of the 64 that a webhook may have
+constexpr std::size_t kMaxOwnConditions = 48;  // a webhook may have 64 conditions in all
 
-// Equal for equal filters; empty for none.
+// Serializes a filter, so that equal filters give equal texts. An empty filter gives an empty
+// string.
 std::string FilterText(const HookFilter& filter) {
   std::string out;
   for (const Value& part : {filter.namespace_selector, filter.object_selector, filter.conditions}) {
@@ -62,13 +66,14 @@ void AddToGroup(HookGroups& groups, const HookGroups::key_type& key, const HookP
 
 bool IsOfTenants(const HookPlan& hook) { return !hook.only_in.empty(); }
 
-// For the webhooks of single namespaces.
+// Returns true if both webhooks are for namespaced policies of the same kind in the same namespace.
 bool IsOfSameTenant(const HookPlan& a, const HookPlan& b) {
   return IsOfTenants(a) && a.only_in == b.only_in &&
          a.policies.front()->policy->kind == b.policies.front()->policy->kind;
 }
 
-// A path that lacks the name of a cluster-wide mutation cannot select it.
+// Returns the length that the names of the cluster-wide policies take in the webhook's path. A
+// cluster-wide mutation runs only if the path names it.
 std::size_t SizeOfNames(const HookPlan& hook) {
   std::size_t out = 0;
   for (const PolicyNeed* need : hook.policies) {
@@ -77,8 +82,9 @@ std::size_t SizeOfNames(const HookPlan& hook) {
   return out;
 }
 
-// Whether the webhook is called for every request of its rules, and passes none of them while the
-// server is down unless it fails open.
+// Returns true if the webhook can answer for other policies too. It must be called for every
+// request of its rules. If it fails closed, it must let none of those requests pass during an
+// outage.
 bool CanHost(const HookPlan& hook) {
   const PolicyNeed& need = *hook.policies.front();
   return !IsOfTenants(hook) && !need.alone && !need.records && !need.only_new_images &&
@@ -129,7 +135,8 @@ HookPlan Grouping::HookOf(const PolicyNeed& need, bool mutating) {
   if (need.timeout_seconds != 0 && need.timeout_seconds != options_.timeout_seconds)
     hook.key += " " + std::to_string(need.timeout_seconds) + "s";
   if (need.alone) hook.key += " only " + need.policy->kind + " " + need.policy->name;
-  // What recovery needs passes such a webhook during an outage, and must not pass others.
+  // Keep this webhook separate. It lets the requests that new nodes need pass during an outage,
+  // which other policies' webhooks must not do.
   if (!hook.fails_open && ReachesNodes(need.rules)) hook.key += " nodes";
   hook.key += VersionsKey(NamedVersions(hook.rules, types_));
   return hook;
@@ -149,7 +156,7 @@ std::vector<HookPlan> Grouping::MutatingHooksOf(std::span<const PolicyNeed> need
         hook.rules, [&] { return NamedVersions(hook.rules, types_, /*only_unconvertible=*/true); });
   };
   std::vector<HookPlan> out;
-  std::size_t calls = 0;  // for the kind and namespace of the last policy
+  std::size_t calls = 0;  // the webhooks so far for the current kind and namespace
   for (const PolicyNeed* need : ordered) {
     HookPlan hook = HookOf(*need, /*mutating=*/true);
     if (out.empty() || !IsOfSameTenant(out.back(), hook)) calls = 0;
@@ -164,7 +171,8 @@ std::vector<HookPlan> Grouping::MutatingHooksOf(std::span<const PolicyNeed> need
   return out;
 }
 
-// As much of the filter as a webhook can have.
+// Returns as much of the filter as a webhook can have. It drops parts until the filter is valid and
+// within the size limits.
 HookFilter Grouping::Usable(HookFilter filter, std::span<const match::Rule> rules) {
   for (Value* part : {&filter.conditions, &filter.object_selector, &filter.namespace_selector}) {
     std::string text = FilterText(filter);
@@ -186,7 +194,7 @@ bool Grouping::EscapesConditions(const HookPlan& hook) const {
   return options_.has_conditions && !hook.TakesConfiguredConditions();
 }
 
-// Whether the webhook of `host` can answer for that of `hook`.
+// Returns true if the shared webhook `host` can also evaluate the policies of `hook`.
 bool Grouping::IsGuest(const HookPlan& hook, const HookPlan& host) const {
   const PolicyNeed& need = *hook.policies.front();
   if (need.alone || need.records || (host.fails_open && !hook.fails_open) ||
@@ -199,7 +207,8 @@ bool Grouping::IsGuest(const HookPlan& hook, const HookPlan& host) const {
   return !options_.split_by_kind || !need.can_deny || (!hook.fails_open && CanHost(hook));
 }
 
-// Adds a shared webhook to `out` if that saves a call, and takes its requests away from `hooks`.
+// Adds a shared webhook to `out` if that saves a call, and removes its requests from the rules of
+// `hooks`.
 void Grouping::Share(std::vector<HookPlan>& hooks, bool fails_open,
                      std::vector<HookPlan>& out) const {
   if (hooks.empty()) return;
@@ -214,7 +223,8 @@ void Grouping::Share(std::vector<HookPlan>& hooks, bool fails_open,
   shared.rules = ShareableRules(shared.rules, types_);
   if (shared.rules.empty()) return;
   for (const HookPlan& hook : hooks) {
-    // It could not run between the mutations of the shared webhook.
+    // A mutation that cannot join the shared webhook could not run between that webhook's
+    // mutations, so its requests are not shared.
     if (!hook.mutating || IsGuest(hook, shared)) continue;
     std::erase_if(shared.rules.Edit(),
                   [&](const match::Rule& rule) { return MayOverlap({&rule, 1}, hook.rules); });
@@ -262,7 +272,8 @@ std::vector<HookPlan> Grouping::Validating(std::vector<HookPlan> hooks) const {
     HookGroups groups;
     for (const HookPlan& hook : rest) AddToGroup(groups, {hook.fails_open, hook.key}, hook);
     for (HookPlan& hook : shared) {
-      // The plain webhook is needed only for requests that would reach a guest twice.
+      // Merge the default webhook into the shared one, unless a request would then be evaluated
+      // twice by one of the shared webhook's policies.
       hook.key = kind;
       const auto plain = groups.find({hook.fails_open, hook.key});
       const auto would_see = [&](const PolicyNeed* need) {
@@ -281,7 +292,8 @@ std::vector<HookPlan> Grouping::Validating(std::vector<HookPlan> hooks) const {
     for (auto& [key, hook] : groups) out.push_back(std::move(hook));
   }
   std::vector<HookPlan> of_tenants;
-  // Fail comes first, so that it can answer for the Ignore policies of its namespace.
+  // Webhooks that fail closed sort first, so that they can also evaluate the `Ignore` policies of
+  // their namespace.
   std::map<std::string, std::size_t> failing;
   for (auto& [key, hook] : tenants) {
     if (!hook.fails_open) failing[key.second] = of_tenants.size();
@@ -309,7 +321,8 @@ std::vector<HookPlan> Grouping::Mutating(std::vector<HookPlan> hooks) const {
       AddInOrder(std::move(*hook++), out);
       continue;
     }
-    // The first webhook of each namespace for this kind, then the second ones, and so on.
+    // Sort this kind's webhooks into rounds: the first webhook of each namespace, then the second,
+    // and so on.
     std::vector<HookPlan> rounds[kMaxTenantCalls];
     const std::string& kind = hook->policies.front()->policy->kind;
     for (; hook != hooks.end() && hook->policies.front()->policy->kind == kind; ++hook) {
@@ -323,9 +336,11 @@ std::vector<HookPlan> Grouping::Mutating(std::vector<HookPlan> hooks) const {
   return out;
 }
 
-// Joins the last webhook that fits, unless a later one may see the same requests.
+// Merges `hook` into the last compatible webhook of `out`. If a later webhook may see the same
+// requests, that would change the order, so `hook` is appended instead.
 void Grouping::AddInOrder(HookPlan hook, std::vector<HookPlan>& out) const {
-  // An Ignore webhook blocks nothing, so it can do without its filter.
+  // A webhook with `failurePolicy: Ignore` blocks nothing, so its filter may be dropped to merge
+  // it.
   const auto can_widen = [&](const HookPlan& one) {
     return one.fails_open && !one.policies.front()->alone && !EscapesConditions(one);
   };
@@ -347,12 +362,13 @@ void Grouping::AddInOrder(HookPlan hook, std::vector<HookPlan>& out) const {
   out.push_back(std::move(hook));
 }
 
-// Namespaces that need the same webhook share it. Beyond a bound the others share one, in which the
-// engine converts between versions if it can. It converts no request that is recorded.
+// Adds the webhooks of namespaced policies to `out`. Namespaces that need the same webhook share
+// it. Beyond a limit, the remaining namespaces share a wider webhook, in which the engine converts
+// between API versions if it can. It never converts a request that is recorded for the controllers.
 void Grouping::AddTenants(std::vector<HookPlan> hooks, std::vector<HookPlan>& out) const {
   struct TenantRules {
     RuleList bounded;
-    std::string text;  // of `bounded`, as a webhook has them
+    std::string text;  // `bounded` as the JSON of a webhook's rules
     std::string versions;
     std::string unconvertible_versions;
   };

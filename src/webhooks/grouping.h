@@ -1,15 +1,18 @@
 #ifndef PORTCULLIS_WEBHOOKS_GROUPING_H_
 #define PORTCULLIS_WEBHOOKS_GROUPING_H_
 
-// Puts the policies of one phase of admission into few webhooks, in two steps:
+// Groups the policies of one admission phase into as few webhooks as possible. A *filter* is a
+// policy's selectors and match conditions. A *tenant* is a namespace with namespaced policies.
+// There are two steps:
 //
-// 1. A policy without a filter causes a call for each request of its rules anyway. One shared
-//    webhook answers those requests for the other policies too.
+// 1. A policy without a filter causes a call for each request of its rules anyway. One *shared*
+//    webhook answers those requests for the other policies too, which are its *guests*.
 // 2. For the remaining requests, policies share a webhook if failurePolicy, filter, timeout and
-//    versions are equal. Only the rules of namespaced policies reach the configuration, and their
-//    share of its size is bounded.
+//    versions are equal. Of namespaced policies, only the rules go into the configuration, and
+//    their share of its size is bounded.
 //
-// A filter that a webhook cannot have is left to the engine, which checks it anyway. One thread.
+// A filter that a webhook cannot have is left to the engine, which checks it anyway. Not
+// thread-safe.
 
 #include <cstddef>
 #include <set>
@@ -29,54 +32,64 @@ struct HookPlan {
   bool fails_open = false;
   std::vector<const PolicyNeed*> policies;
   RuleList rules;
-  std::vector<match::Rule> skipped;  // what its wildcards leave to a shared webhook
-  HookFilter filter;                 // valid in a webhook
-  std::set<std::string> only_in;     // namespaces; empty: all
+  // Requests that match this webhook's wildcards but go to a shared webhook. A match condition
+  // excludes them.
+  std::vector<match::Rule> skipped;
+  HookFilter filter;              // selectors and conditions that a webhook may have
+  std::set<std::string> only_in;  // the namespaces to select; if empty, all are selected
   std::set<std::string> not_in;
-  std::string key;  // what sets it apart from the plain webhook of its failurePolicy, if anything
-  bool is_shared = false;  // no other webhook of its phase gets its requests
+  // Describes how this webhook differs from the default one for its failurePolicy, if it does.
+  // Plans with equal keys can be merged.
+  std::string key;
+  bool is_shared = false;  // true if no other webhook of its phase gets its requests
   int phase = 0;
 
   int timeout_seconds = 0;
   bool reinvoke = false;                  // reinvocationPolicy: IfNeeded
-  bool once = false;                      // see Route
-  Route::Call call = Route::Call::kOnly;  // the same
-  std::string revision = "0";             // the same
+  bool once = false;                      // see Route::once
+  Route::Call call = Route::Call::kOnly;  // see Route::call
+  std::string revision = "0";             // see Route::revision
 
   bool records() const { return policies.front()->records; }
-  bool TakesConfiguredConditions() const;  // some of its policies do
+  // Returns true if the match conditions in Kyverno's ConfigMap apply to any of the policies.
+  bool TakesConfiguredConditions() const;
 };
 
 struct PlanOptions {
-  int timeout_seconds = 10;     // of policies that name none
-  bool split_by_kind = false;   // a denial must name the webhook that Kyverno would have
-  bool has_conditions = false;  // Kyverno's ConfigMap has match conditions
+  int timeout_seconds = 10;  // the timeout for policies that set none
+  // True if each policy kind needs its own webhooks, so that a denial names the webhook that
+  // Kyverno would name.
+  bool split_by_kind = false;
+  bool has_conditions = false;  // true if Kyverno's ConfigMap has match conditions
 };
 
-// Whether some request may be sent to both.
+// Returns true if some request may be sent to both webhooks.
 bool MayMeet(const HookPlan& a, const HookPlan& b);
 
 class Grouping {
  public:
-  // Both are borrowed.
+  // Both arguments must outlive this object.
   Grouping(const PlanOptions& options, const schema::TypeTable& types)
       : options_(options), types_(types) {}
 
-  // The webhook that the policy would have alone.
+  // Returns the webhook that the policy would have if it were the only policy.
   HookPlan HookOf(const PolicyNeed& need, bool mutating);
-  // The same for each policy, in order. The mutating policies of one kind in a namespace have one.
+  // Returns HookOf for each mutating policy, in the order in which they run. The policies of one
+  // kind in one namespace usually share a single webhook.
   std::vector<HookPlan> MutatingHooksOf(std::span<const PolicyNeed> needs);
 
-  // These take the results of the above.
+  // Merges the validating webhooks of single policies, as HookOf returns them, into few webhooks.
   std::vector<HookPlan> Validating(std::vector<HookPlan> hooks) const;
-  // Each request meets the policies in their order.
+  // Merges the results of MutatingHooksOf into few webhooks, so that each request still passes
+  // through the policies in their order.
   std::vector<HookPlan> Mutating(std::vector<HookPlan> hooks) const;
-  // Each request meets one webhook. It fails closed only if it is shared.
+  // Merges the webhooks so that each request reaches exactly one. Only a shared webhook among the
+  // results fails closed.
   std::vector<HookPlan> Exclusive(std::vector<HookPlan> hooks) const;
 
  private:
   HookFilter Usable(HookFilter filter, std::span<const match::Rule> rules);
-  // Whether there are configured conditions, and they must not apply to this webhook.
+  // Returns true if Kyverno's ConfigMap has match conditions that must not apply to this webhook.
   bool EscapesConditions(const HookPlan& hook) const;
   bool IsGuest(const HookPlan& hook, const HookPlan& host) const;
   void Share(std::vector<HookPlan>& hooks, bool fails_open, std::vector<HookPlan>& out) const;
@@ -85,18 +98,20 @@ class Grouping {
 
   const PlanOptions& options_;
   const schema::TypeTable& types_;
-  MatchCache<RuleList> mutating_rules_, validating_rules_;  // the results of SingleRules
+  // These cache the results of SingleRules.
+  MatchCache<RuleList> mutating_rules_, validating_rules_;
   std::set<std::string> filters_;
   std::size_t filter_bytes_ = 0;
 };
 
-// Whether a match condition has one of the names that are reserved for those that we add.
+// Returns true if a match condition has a name that is reserved for the conditions that Portcullis
+// adds.
 bool IsOurCondition(const doc::Value& condition);
 
-// Whether the API server accepts the filter in a webhook.
+// Returns true if the API server accepts the filter's selectors and match conditions in a webhook.
 bool IsValidFilter(const HookFilter& filter);
 
-// The longest list of names in a path.
+// The maximum length in bytes of the list of policy names in a webhook's URL path.
 inline constexpr std::size_t kMaxNamesInPath = 4000;
 
 }  // namespace portcullis::webhooks

@@ -25,7 +25,8 @@ bool IsNeverDenied(const HousekeepingEntry& entry) {
   return entry.effect == HousekeepingEffect::kNeverDenied;
 }
 
-// CEL: the entry's rule matches the request, which has the fields that its condition reads.
+// Returns a CEL expression that is true if the entry's rule matches the request, and the request
+// has the fields that the entry's condition reads.
 std::string SameTargetAs(const HousekeepingEntry& entry) {
   const match::AdmissionRequest& example = entry.example;
   std::vector<std::string> parts;
@@ -43,9 +44,9 @@ std::string SameTargetAs(const HousekeepingEntry& entry) {
   return base::Join(parts, " && ");
 }
 
-// CEL: an update changes nothing but `field`, which is `status` or a field of `metadata` or `spec`.
-// The API server itself writes `managedFields`, and rejects another `resourceVersion` after the
-// mutations.
+// Returns a CEL expression that is true if an update changes nothing but `field`, which is `status`
+// or a field of `metadata` or `spec`. It ignores `managedFields`, which the API server writes
+// itself, and `resourceVersion`, which the API server checks after the mutations.
 std::string ChangesOnly(std::string_view field) {
   const std::string name = "'" + std::string(field) + "'";
   return "[object, oldObject].all(o, o.all(p, p == " + name +
@@ -92,7 +93,7 @@ struct ParsedHousekeeping {
   std::vector<HousekeepingEntry> entries;
 };
 
-// For each entry that is never denied, its condition as the match condition of a webhook.
+// Holds the compiled match condition of each never-denied entry, at the entry's index in the table.
 struct CompiledHousekeeping {
   CompiledHousekeeping() {
     for (const HousekeepingEntry& entry : HousekeepingTable()) {
@@ -128,7 +129,8 @@ bool FitsEntry(std::size_t number, match::AdmissionRequest request, base::Arena&
              .state == policy::ConditionsResult::State::kTrue;
 }
 
-// Rules for the entry's requests among those of `rules`, and for no resource that they lack.
+// Returns rules for those of the entry's requests that `rules` match. They name no resource that
+// `rules` lack.
 std::vector<match::Rule> RulesFor(const HousekeepingEntry& entry,
                                   std::span<const match::Rule> rules) {
   std::vector<match::Rule> out;
@@ -144,7 +146,8 @@ std::vector<match::Rule> RulesFor(const HousekeepingEntry& entry,
 template <typename Predicate>
 HousekeepingMatch EntriesAmong(std::span<const match::Rule> rules, const Predicate& is_wanted) {
   HousekeepingMatch out;
-  std::map<std::string, std::vector<std::string_view>> conditions;  // by resource and operation
+  // Groups the entries' conditions by their test of the resource and operation.
+  std::map<std::string, std::vector<std::string_view>> conditions;
   for (const HousekeepingEntry& entry : HousekeepingTable()) {
     if (entry.condition.empty() || !is_wanted(entry)) continue;
     const std::vector<match::Rule> own = RulesFor(entry, rules);

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_WEBHOOKS_KNOWN_NEEDS_H_
 #define PORTCULLIS_WEBHOOKS_KNOWN_NEEDS_H_
 
-// NeedsOf for a server, which asks again after each change. Only for the thread that builds its
-// snapshots.
+// A caching version of NeedsOf for the server, which calls it again after each change of its
+// policies. Only the thread that builds the server's snapshots may use it.
 
 #include <functional>
 #include <span>
@@ -13,11 +13,11 @@
 
 namespace portcullis::webhooks {
 
-// Null: the policy has no document.
+// Returns the compiled document of a policy, or null if it has none.
 using CompiledOfPolicy = std::function<const engine::SetDocument*(const policy::PolicyInfo&)>;
 
-// Each need is kept with its document, and its values live there. A policy that does nothing at
-// admission gets no note.
+// Returns what each policy needs from a webhook. Each result is cached in the policy's document,
+// which also owns its values. No note is added for a policy that does nothing at admission.
 std::vector<PolicyNeed> KnownNeedsOf(const engine::Snapshot& snapshot,
                                      const CompiledOfPolicy& compiled_of,
                                      std::span<const doc::Value> attached,

@@ -36,21 +36,22 @@ bool HasStageFrom(const HookPlan& hook, MutationStage stage) {
   });
 }
 
-// Which of the webhooks of single policies must not be reinvoked. `is_once` has those that are
-// known, and gets those that follow from them.
+// Works out which of the single-policy webhooks must not be reinvoked. `is_once` marks those known
+// so far. This also marks each webhook that a request may reach before a marked one.
 void SpreadOnce(std::span<const HookPlan> singles, std::vector<bool>& is_once) {
   const auto namespace_of = [&](std::size_t i) -> std::string_view {
     return singles[i].policies.front()->policy->ns;
   };
   std::vector<std::size_t> open;
-  std::map<std::string_view, std::vector<std::size_t>> others;  // by namespace; "": cluster-wide
+  // Groups the unmarked webhooks by namespace. Cluster-wide webhooks have the empty key.
+  std::map<std::string_view, std::vector<std::size_t>> others;
   for (std::size_t i = 0; i < singles.size(); ++i) {
     (is_once[i] ? open : others[namespace_of(i)]).push_back(i);
   }
   while (!open.empty()) {
     const std::size_t cause = open.back();
     open.pop_back();
-    // A second run comes after all other webhooks.
+    // A policy's second run comes after all other webhooks, so it affects the later webhooks too.
     const std::size_t end = WantsSecondRun(singles[cause]) ? singles.size() : cause;
     const auto spread_to = [&](std::span<const std::size_t> candidates) {
       for (const std::size_t i : candidates) {
@@ -68,8 +69,8 @@ void SpreadOnce(std::span<const HookPlan> singles, std::vector<bool>& is_once) {
   }
 }
 
-// The policies of those `hooks` that a request may meet together with another, or with one of
-// `later`.
+// Returns the policies of each webhook in `hooks` whose requests may also reach another webhook in
+// `hooks` or `later`.
 std::set<const PolicyNeed*> InSeveralCalls(std::span<const HookPlan> hooks,
                                            std::span<const HookPlan> later) {
   std::set<const PolicyNeed*> out;
@@ -83,8 +84,9 @@ std::set<const PolicyNeed*> InSeveralCalls(std::span<const HookPlan> hooks,
   return out;
 }
 
-// The rules of a cluster-wide policy for a webhook that selects some namespaces. Such a selector
-// does not keep cluster-scoped objects away, except for other Namespaces.
+// Narrows a cluster-wide policy's rules to namespaced objects and Namespaces, for a webhook with a
+// namespaceSelector. Such a selector excludes no cluster-scoped object, except for other
+// Namespaces.
 std::vector<match::Rule> InNamespacesOnly(std::span<const match::Rule> rules) {
   const match::Rule namespaces{{""}, {"*"}, {{"namespaces", "*"}},
                                {},   0xFF,  match::Scope::kCluster};
@@ -101,8 +103,8 @@ std::vector<match::Rule> InNamespacesOnly(std::span<const match::Rule> rules) {
   return out;
 }
 
-// For each webhook, the largest sum of weights on a chain through it. A chain is the mutating
-// Ignore webhooks that one request may meet, one after the other. Other webhooks get 0.
+// Returns, for each webhook, the largest sum of weights on a chain through it. A chain is a
+// sequence of mutating `Ignore` webhooks that one request may reach. Other webhooks get 0.
 std::vector<int> HeaviestChains(std::span<const HookPlan> hooks,
                                 absl::FunctionRef<int(const HookPlan&)> weight) {
   std::vector<std::size_t> order;
@@ -138,8 +140,9 @@ class MutationPlanner {
   MutationPlanner(const Grouping& grouping, const PlanOptions& options)
       : grouping_(grouping), options_(options) {}
 
-  // A namespace whose mutations change how cluster-wide ones are reinvoked gets copies of their
-  // webhooks, so that it costs the other namespaces no call.
+  // Plans all mutating webhooks. If a namespace's own mutations change how cluster-wide mutations
+  // are reinvoked, it gets its own copies of their webhooks, so that other namespaces need no extra
+  // call.
   std::vector<HookPlan> Plan(const std::vector<HookPlan>& singles) {
     const auto where = [&](const auto& holds) {
       std::vector<HookPlan> out;
@@ -184,12 +187,14 @@ class MutationPlanner {
     return std::move(out_);
   }
 
-  // After Plan: the timeout of cluster-wide Ignore policies that set none.
+  // Returns the timeout in seconds for cluster-wide `Ignore` policies that set none. Call it after
+  // Plan.
   int under_ignore() const { return under_ignore_; }
 
  private:
-  // For the webhooks from `first` on. A cluster-wide policy keeps the timeout that it has without
-  // tenants, and the webhooks that only tenants need share the time that remains.
+  // Sets the timeouts of the webhooks from index `first` on. A cluster-wide policy keeps the
+  // timeout that it has without namespaced policies. The webhooks that only namespaced policies
+  // need share the remaining time.
   void SetTimeoutsBesideTenants(std::span<const HookPlan> without_tenants, std::size_t first) {
     const std::span<HookPlan> added = std::span(out_).subspan(first);
     if (added.empty()) return;
@@ -205,7 +210,7 @@ class MutationPlanner {
     const std::vector<int> sharers = HeaviestChains(
         out_, [](const HookPlan& hook) { return hook.timeout_seconds == 0 ? 1 : 0; });
     for (std::size_t i = first; i < out_.size(); ++i) {
-      // Validating webhooks wait together.
+      // Reserve one timeout for all validating webhooks, which the API server calls in parallel.
       const int left = kSecondsWithoutAnswers - under_ignore_ - spent[i];
       const int share = std::clamp(left / std::max(sharers[i], 1), 1, options_.timeout_seconds);
       const int inherited = out_[i].timeout_seconds;
@@ -219,7 +224,8 @@ class MutationPlanner {
     return hooks;
   }
 
-  // Returns the webhooks that it has added.
+  // Plans the phases `once`, `repeated` and `again` for these policies, and returns the webhooks
+  // that it has added.
   std::span<HookPlan> AddPhases(const std::vector<HookPlan>& singles) {
     std::vector<bool> is_once;
     for (const HookPlan& hook : singles)
@@ -248,8 +254,9 @@ class MutationPlanner {
         !again.empty() && std::ranges::any_of(again[0].policies, HasClassicRules);
     for (HookPlan& hook : once) {
       hook.once = WantsSecondRun(hook);
-      // Configured conditions can keep a request from the second run, which removes the mark that
-      // classic rules leave.
+      // Classic rules mark the object in the first run, and the second run removes the mark. The
+      // match conditions in Kyverno's ConfigMap could skip the second run, so no mark may be set in
+      // that case.
       const bool mark_may_stay = options_.has_conditions && !hook.TakesConfiguredConditions() &&
                                  std::ranges::any_of(hook.policies, HasClassicRules);
       if (has_rules && HasStageFrom(hook, MutationStage::kRules) && !mark_may_stay)
@@ -310,7 +317,7 @@ int TimeoutUnderIgnore(std::span<const HookPlan> hooks, int usual) {
   const auto if_cluster_wide = [](const HookPlan& hook) { return hook.only_in.empty() ? 1 : 0; };
   for (const int length : HeaviestChains(hooks, if_cluster_wide))
     longest = std::max(longest, length);
-  // Validating webhooks wait together.
+  // Count one more timeout for all validating webhooks, which the API server calls in parallel.
   return std::clamp(kSecondsWithoutAnswers / (longest + 1), 1, usual);
 }
 

@@ -20,7 +20,8 @@ std::string ProbeLease(std::string_view configuration) {
 }
 
 std::optional<std::string> AnswerProbe(std::string_view body) {
-  constexpr std::size_t kLargestProbe = 64 << 10;  // it is parsed outside the budgets of requests
+  // The body's size is limited, because it is parsed outside the memory budgets of requests.
+  constexpr std::size_t kLargestProbe = 64 << 10;
   if (body.size() > kLargestProbe) return std::nullopt;
   base::Arena arena;
   const doc::Value review = json::Parse(body, arena).value_or(doc::Value::EmptyMap());

@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_WEBHOOKS_PROBE_H_
 #define PORTCULLIS_WEBHOOKS_PROBE_H_
 
-// The webhook with which the leader proves that the API server calls us. The leader sends a dry run
-// of a new Lease, and whichever replica is called denies it. The webhook fails open, so a dry run
-// that is admitted has reached no replica. Pure functions.
+// Implements the probe webhook, with which the leader proves that the API server calls Portcullis.
+// The leader creates a Lease as a dry run, and whichever replica is called denies it. The webhook
+// fails open, so an admitted dry run has reached no replica. All functions are pure.
 
 #include <optional>
 #include <string>
@@ -13,19 +13,21 @@ namespace portcullis::webhooks {
 
 // Earlier releases deny a Lease at this path too, so they answer the probe during a rollout.
 inline constexpr std::string_view kProbePath = "/policyvalidate/probe";
-// On the Lease. Its value is the name of the webhook configuration.
+// The label of the probe's Lease. Its value is the name of the webhook configuration.
 inline constexpr std::string_view kProbeLabel = "portcullis/probe";
 inline constexpr int kProbeTimeoutSeconds = 3;
 
 std::string ProbeWebhookName(std::string_view configuration);
 
-// The Lease of the dry run, as JSON.
+// Returns the JSON of the Lease that the leader creates as a dry run.
 std::string ProbeLease(std::string_view configuration);
 
-// The AdmissionReview that denies the probe. Nullopt if `body` cannot be that of a probe.
+// Returns the AdmissionReview that denies the probe, or nullopt if `body` cannot be a probe
+// request.
 std::optional<std::string> AnswerProbe(std::string_view body);
 
-// Whether the API server's message reports that denial. Its Status has no field for the webhook.
+// Returns true if the API server's message reports the probe's denial. The message is needed
+// because a Status has no field that names the webhook.
 bool IsProbeAnswer(std::string_view message, std::string_view configuration);
 
 }  // namespace portcullis::webhooks

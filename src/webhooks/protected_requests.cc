@@ -15,7 +15,7 @@ namespace {
 struct ProtectedClass {
   Protected bit;
   std::array<std::string_view, 2> groups;
-  std::string_view suffix;  // of the resources
+  std::string_view suffix;  // the end of the resources' names
 
   bool HasGroup(std::string_view group) const { return group == groups[0] || group == groups[1]; }
   bool HasResource(std::string_view resource) const {
@@ -84,8 +84,8 @@ Protections::Protections(std::span<const PolicyNeed> needs) {
 }
 
 const policy::PolicyInfo* Protections::FindGuard(const match::AdmissionRequest& request) const {
-  // The deletion of a whole collection, as when a namespace is deleted, has no name in its
-  // requests.
+  // Fall back to the old object's name. Requests have no name when a whole collection is deleted,
+  // as with a namespace.
   const doc::Value* old_name = doc::LookupKeys(request.old_object, {"metadata", "name"});
   const std::string_view name = request.name.empty() && old_name != nullptr && old_name->is_string()
                                     ? old_name->as_string()
@@ -108,7 +108,8 @@ bool Protections::KeepsFrom(const policy::PolicyInfo& policy, const Request& req
   if (request.protected_class == 0 && !request.is_by_node) return false;
   const auto found = traits_.find(&policy);
   if (found == traits_.end()) return false;
-  // Guards cannot protect themselves or each other, or nobody could repair them.
+  // Policies that restrict changes to policies cannot protect themselves or each other, or no user
+  // could repair them.
   return (request.protected_class & ~found->second.named) != 0 ||
          (request.is_by_node && found->second.skips_nodes) ||
          (request.guard != nullptr && policy.ns == request.guard->ns);

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_WEBHOOKS_PROTECTED_REQUESTS_H_
 #define PORTCULLIS_WEBHOOKS_PROTECTED_REQUESTS_H_
 
-// Requests that wildcard rules leave alone, because denying them breaks authentication, hides what
-// went wrong, or makes a policy impossible to repair. Pure functions.
+// Defines the protected requests, which wildcard rules do not match. Denying them would break
+// authentication, hide what went wrong, or make a policy impossible to repair. All functions are
+// pure.
 
 #include <cstdint>
 #include <span>
@@ -14,33 +15,36 @@
 
 namespace portcullis::webhooks {
 
-// Bits of a set.
+// The classes of protected requests. They are bits, so that they can be combined into a set.
 enum Protected : std::uint8_t {
   kReviews = 1,  // token and access reviews
   kEvents = 2,
   kPolicyChanges = 4,  // UPDATE and DELETE of Kyverno policies
 };
 
-// The class of the request, or 0.
+// Returns the request's Protected class, or 0 if it is not protected.
 unsigned ProtectedClassOf(const match::AdmissionRequest& request);
 
 struct ProtectedUse {
-  unsigned matched = 0;  // classes that the rules reach
-  unsigned named = 0;    // those of them whose resource or API group is spelled out
+  unsigned matched = 0;  // the Protected classes that the rules match
+  unsigned named = 0;    // the classes whose resource or API group the rules name
 };
 ProtectedUse ProtectedUseOf(std::span<const match::Rule> rules);
 
-// A match condition that holds for requests of any of these classes.
+// Returns a CEL match condition that is true for requests of any of these Protected classes.
 std::string ProtectedCondition(unsigned classes);
 
-// Tells which policies a request is kept from, so that none can lock the cluster out
-// (docs/reference/server-guarantees.md, "No lock-out"). Immutable; it borrows the policies.
+// Decides which policies must not see a request, so that no policy can lock users out of the
+// cluster (docs/reference/server-guarantees.md, "No lock-out"). It is immutable, and borrows the
+// policies.
 class Protections {
  public:
-  // What matters about one request. The default is kept from no policy.
+  // The properties of one request that matter here. With the default values, every policy sees the
+  // request.
   struct Request {
     unsigned protected_class = 0;
-    // The policy that the request changes, if that itself restricts changes of policies.
+    // The policy that the request changes, if that policy itself restricts changes to policies.
+    // Otherwise it is null.
     const policy::PolicyInfo* guard = nullptr;
     bool is_by_node = false;
   };
@@ -52,7 +56,7 @@ class Protections {
 
  private:
   struct Traits {
-    unsigned named = 0;  // as in ProtectedUse
+    unsigned named = 0;  // see ProtectedUse::named
     bool skips_nodes = false;
   };
 

@@ -21,12 +21,12 @@ namespace {
 
 using doc::Value;
 namespace classic = policy::kyverno::classic;
-using Patterns = std::vector<std::string>;  // empty: any
+using Patterns = std::vector<std::string>;  // an empty list matches anything
 
 constexpr std::string_view kNamespaceNameLabel = "kubernetes.io/metadata.name";
 
-// The operations in which admission sees the requests for these subresources. An empty name stands
-// for the resource itself.
+// Returns the operations, as bits, with which admission sees requests for the subresources that
+// match the pattern. An empty name stands for the resource itself.
 unsigned OperationsOf(const schema::Kind& kind, const std::string& subresources) {
   using enum match::Operation;
   const auto of_verbs = [](unsigned verbs) {
@@ -36,14 +36,16 @@ unsigned OperationsOf(const schema::Kind& kind, const std::string& subresources)
   };
   unsigned out = base::WildcardMatch(subresources, "") ? of_verbs(kind.verbs) : 0;
   for (const schema::Subresource& one : kind.subresources()) {
-    // The body of a connection is its options, such as PodExecOptions.
+    // A subresource whose kind is an options type, such as PodExecOptions, has the operation
+    // CONNECT.
     if (base::WildcardMatch(subresources, one.name))
       out |= one.kind.ends_with("Options") ? BitOf(kConnect) : of_verbs(one.verbs);
   }
   return out;
 }
 
-// Why no request for these subresources has one of `wanted`; empty if one has.
+// Returns why no request for these subresources has one of the `wanted` operations, or an empty
+// string if some request does.
 std::string OfOperations(const schema::Kind& kind, const std::string& subresources,
                          unsigned wanted) {
   const unsigned found = OperationsOf(kind, subresources);
@@ -59,18 +61,20 @@ std::string OfOperations(const schema::Kind& kind, const std::string& subresourc
   return "requests for " + name + " have the operation " + base::Join(names, " or ");
 }
 
-// The requests of one resource rule or classic filter.
+// Describes the requests that one resource rule or classic `match` filter selects.
 struct Selected {
-  // `kind` is a pattern of kinds, or with `by_resource` of their plural names.
+  // In each item, `kind` is a pattern for kinds, or for plural resource names if `by_resource` is
+  // true.
   std::vector<classic::KindPattern> kinds;
   bool by_resource = false;
   match::Scope scope = match::Scope::kAny;
   Patterns namespaces, names;
-  unsigned operations = ~0U;  // of BitOf
-  bool is_exact = false;      // matchPolicy
+  unsigned operations = ~0U;  // one bit for each operation
+  bool is_exact = false;      // true for `matchPolicy: Exact`
 };
 
-// The names to which a namespaceSelector limits a policy.
+// Returns the namespace names to which a namespaceSelector limits a policy, or an empty list if it
+// does not select by name.
 Patterns NamesSelectedBy(const Value* selector) {
   if (selector == nullptr) return {};
   if (const Value* name = doc::LookupKeys(*selector, {"matchLabels", kNamespaceNameLabel});
@@ -132,14 +136,16 @@ Selected OfFilter(const classic::Filter& filter, const Value& written) {
 // Collects why each of several alternatives cannot be reached.
 class Obstacles {
  public:
-  // False: this one can be reached, so the others do not matter.
+  // Records why one alternative cannot be reached. An empty `why` means that it can. Returns false
+  // once any alternative is reachable, so that the caller can stop.
   bool Add(const std::string& why) {
     is_open_ = is_open_ || why.empty();
     if (!is_open_ && std::ranges::count(reasons_, why) == 0 && reasons_.size() < kMaxReasons)
       reasons_.push_back(why);
     return !is_open_;
   }
-  // Empty if one can be reached, or there is none.
+  // Returns the joined reasons. The result is empty if an alternative is reachable, or if none was
+  // added.
   std::string Text() const { return is_open_ ? std::string() : base::Join(reasons_, "; "); }
 
  private:
@@ -148,7 +154,8 @@ class Obstacles {
   std::vector<std::string> reasons_;
 };
 
-// Each function returns why no request arrives, or an empty text.
+// Each method whose name starts with Of returns why no request reaches that part of a policy, or an
+// empty string if one may.
 class ReachFinder {
  public:
   ReachFinder(const Installation& installation, const policy::PolicyKind& kind, std::string_view ns)
@@ -168,7 +175,7 @@ class ReachFinder {
     return selected.kinds.empty() && !ns_.empty() ? OfNamespace(ns_) : kinds.Text();
   }
 
-  // Also adds the filters of the rule to `all`.
+  // Returns why no request reaches the rule. It also appends the rule's filters to `all`.
   std::string OfClassicRule(const Value& rule, bool mutates, std::vector<Selected>& all) const {
     const Value* written = doc::Member(rule, "match");
     if (written == nullptr) return {};
@@ -187,7 +194,8 @@ class ReachFinder {
     return any.Text();
   }
 
-  // The resources that are served, but in none of the versions that the policy names for them.
+  // Returns the resources that the cluster serves, but in none of the versions that the policy
+  // names.
   std::set<std::string> Outdated(std::span<const Selected> all) const {
     std::set<std::string> missed, reached;
     for (const Selected& selected : all) {
@@ -216,15 +224,17 @@ class ReachFinder {
            base::WildcardMatch(pattern.group, kind.group);
   }
 
-  // Whether the pattern can mean no unknown kind instead. Loading a classic rule already reports a
-  // version that does not exist.
+  // Returns true if the pattern certainly means `kind`, and not a kind that is unknown here.
+  // Classic rules need no check, because loading them already reports a version that does not
+  // exist.
   bool IsKnown(const classic::KindPattern& pattern, const Selected& selected,
                const schema::Kind& kind) const {
     return installation_.knows_all_kinds ||
            (selected.by_resource && pattern.group == kind.group && pattern.kind == kind.plural);
   }
 
-  // Requests are also converted to a version that its CRD no longer serves.
+  // Returns true if the pattern names this version, or one that requests are converted to. That
+  // includes versions that the CRD declares but no longer serves.
   bool HasVersion(const classic::KindPattern& pattern, const Selected& selected,
                   const schema::Kind& kind) const {
     return base::WildcardMatch(pattern.version, kind.version) ||
@@ -257,7 +267,7 @@ class ReachFinder {
     request.resource = {kind.group, kind.version, kind.plural};
     request.sub_resource = subresource;
     const std::string resource(kind.plural);
-    // Our own webhooks get no reviews in any version.
+    // Token and access reviews also count as exempt for our own webhooks, in every version.
     if (match::ExemptFromPolicies(request) || (!is_native_ && ExemptFromHooks(request))) {
       return "the API server asks no " + std::string(is_native_ ? "policy" : "webhook") +
              " about " + resource;
@@ -299,7 +309,8 @@ class ReachFinder {
     return "the webhooks skip the namespace " + std::string(ns);
   }
 
-  // A filter that matches the text of a pattern matches all that the pattern does.
+  // Returns true if a resource filter exempts all these names. A name pattern is tested as plain
+  // text, because a filter that matches that text also matches every name that the pattern does.
   bool IsFiltered(match::AdmissionRequest request, std::string_view ns, Patterns names) const {
     if (names.empty()) names = {"*"};
     return std::ranges::all_of(names, [&](const std::string& name) {
@@ -314,7 +325,7 @@ class ReachFinder {
 
   const Installation& installation_;
   const bool is_native_;
-  const std::string_view ns_;  // of a namespaced policy; a file may not say it
+  const std::string_view ns_;  // the policy's namespace; a file may omit it
   const bool is_namespaced_;
   const std::set<std::string> excluded_;
 };

@@ -46,7 +46,7 @@ std::string NodeSetupCondition(const std::set<std::string>& system_namespaces) {
   const std::string accounts = base::Join(system_namespaces, ", ", [](const std::string& ns) {
     return "'system:serviceaccounts:" + ns + "'";
   });
-  // The control planes of EKS and AKS have names of their own.
+  // The control planes of EKS and AKS use their own user names.
   return "!has(request.namespace) && "
          "(request.userInfo.username.startsWith('system:serviceaccount:') ? "
          "request.userInfo.groups.exists(g, g in [" +

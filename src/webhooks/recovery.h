@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_WEBHOOKS_RECOVERY_H_
 #define PORTCULLIS_WEBHOOKS_RECOVERY_H_
 
-// The requests that bring new nodes into service. The server cannot start without them, so they
-// never go to a webhook that fails closed. Pure functions.
+// Recognises the requests that bring new nodes into service. The server cannot start without them,
+// so they never go to a webhook that fails closed. All functions are pure.
 
 #include <set>
 #include <span>
@@ -13,19 +13,21 @@
 
 namespace portcullis::webhooks {
 
-// Whether the rules match Nodes, CSINodes or certificate requests.
+// Returns true if the rules match Nodes, CSINodes or CertificateSigningRequests.
 bool ReachesNodes(std::span<const match::Rule> rules);
-// Whether a wildcard among them does.
+// Returns true if a wildcard in the rules matches Nodes, CSINodes or CertificateSigningRequests.
 bool ReachesNodesByWildcard(std::span<const match::Rule> rules);
 
-// Whether a kubelet has sent the request, and the same as a match condition.
+// IsByNode returns true if a kubelet has sent the request. kByNodeCondition is the same test as a
+// match condition.
 bool IsByNode(const match::AdmissionRequest& request);
 inline constexpr std::string_view kByNodeCondition =
     "request.userInfo.groups.exists(g, g in ['system:nodes', 'system:bootstrappers'])";
 
-// A match condition for the other requests of that kind: those of the control plane and of the
-// service accounts in `system_namespaces` for cluster-scoped objects, and those of any service
-// account for a Node that has a taint. No mutation changes its result.
+// Returns a match condition for the node setup requests that kubelets do not send. It selects
+// requests for cluster-scoped objects by the control plane or by service accounts in
+// `system_namespaces`, and requests by any service account for a tainted Node. No mutation changes
+// its result.
 std::string NodeSetupCondition(const std::set<std::string>& system_namespaces);
 
 }  // namespace portcullis::webhooks

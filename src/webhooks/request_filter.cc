@@ -26,7 +26,7 @@ std::vector<std::string_view> SplitTrimmed(std::string_view text) {
   return out;
 }
 
-// The parts of each `[kind,namespace,name]`. An empty part stays in its position.
+// Splits each `[kind,namespace,name]` entry into its parts. An empty part keeps its position.
 std::vector<std::vector<std::string>> FilterParts(std::string_view text) {
   std::vector<std::vector<std::string>> out;
   for (std::size_t close = text.find(']'); close != text.npos; close = text.find(']')) {
@@ -42,14 +42,15 @@ std::vector<std::vector<std::string>> FilterParts(std::string_view text) {
 bool RequestFilter::Resource::Matches(const match::AdmissionRequest& request,
                                       const Value& object) const {
   if (object.is_null()) return false;
-  const Value* metadata = doc::Member(object, "metadata");  // the options of a connection have none
+  // The options object of a CONNECT request has no metadata.
+  const Value* metadata = doc::Member(object, "metadata");
   const std::string_view own_name = metadata == nullptr ? request.name : metadata->StringAt("name");
   const bool is_kind = base::WildcardMatch(kind.group, request.kind.group) &&
                        base::WildcardMatch(kind.version, request.kind.version) &&
                        base::WildcardMatch(kind.kind, request.kind.kind) &&
                        base::WildcardMatch(kind.subresource, request.sub_resource);
   if (!is_kind) return false;
-  // What filters a namespace filters the Namespace itself.
+  // A filter for a namespace also exempts the Namespace object itself.
   if (request.kind.group.empty() && request.kind.kind == "Namespace" &&
       base::WildcardMatch(ns, own_name)) {
     return true;
@@ -151,7 +152,8 @@ bool RequestFilter::ExemptsResource(const match::AdmissionRequest& request) cons
 bool RequestFilter::MayExemptPodCreator(const match::AdmissionRequest& request,
                                         const provider::Authorizer* roles) const {
   if (request.kind.kind != "ReplicaSet") return false;
-  // With and without --use-service-account-credentials.
+  // The ReplicaSet controller acts as one of these users, depending on
+  // --use-service-account-credentials.
   static base::Arena arena;
   static const Value kCreators = *json::Parse(R"([
     {"username": "system:serviceaccount:kube-system:replicaset-controller",

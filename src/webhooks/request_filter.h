@@ -1,14 +1,14 @@
 #ifndef PORTCULLIS_WEBHOOKS_REQUEST_FILTER_H_
 #define PORTCULLIS_WEBHOOKS_REQUEST_FILTER_H_
 
-// Requests that are allowed without evaluating a policy, in the terms of Kyverno's ConfigMap
-// (docs/spec/cli-and-server.md 3.3, 3.9):
+// Selects the requests that are allowed without evaluating any policy. It uses the settings of
+// Kyverno's ConfigMap (docs/spec/cli-and-server.md 3.3, 3.9):
 //
 //   resourceFilters: "[Event,*,*] [*/*,kube-system,*] [Secret,default,token-*]"
 //   excludeUsernames: "system:*, !system:admin"
 //   excludeGroups, excludeRoles (NAMESPACE:NAME), excludeClusterRoles: likewise
 //
-// A match with `!` in any list cancels the requester's exemption. Thread-safe once filled.
+// A requester who matches an item with `!` in any list is not exempt. Thread-safe once filled.
 
 #include <string>
 #include <string_view>
@@ -29,21 +29,22 @@ class RequestFilter {
     bool Matches(const match::AdmissionRequest& request, const doc::Value& object) const;
   };
 
-  // Adds the settings in a map of strings with these keys; other keys are ignored.
-  // A part of a resource filter that is left out matches anything, and spaces do not count.
+  // Adds settings such as `resourceFilters` from a map of strings, and ignores unknown keys. An
+  // omitted part of a resource filter matches anything, and spaces are ignored.
   void Add(const doc::Value& settings);
-  // The same for the data of Kyverno's ConfigMap, whose resource filters are read as Kyverno reads
-  // them: a part that is left out matches only an empty text, and spaces count.
+  // Adds the settings in the data of Kyverno's ConfigMap. Its resource filters are read as Kyverno
+  // reads them: an omitted part matches only an empty string, and spaces are significant.
   void AddConfig(const doc::Value& data);
-  // `roles` may be null.
+  // Returns true if the request's user or resource is exempt. `roles` may be null.
   bool Exempts(const match::AdmissionRequest& request, const provider::Authorizer* roles) const;
-  // The same, whoever sends it.
+  // Returns true if a resource filter exempts the request, regardless of who sends it.
   bool ExemptsResource(const match::AdmissionRequest& request) const;
-  // For a request about a ReplicaSet: whether the Pods that its controller creates may be exempt.
+  // Returns true if the request is for a ReplicaSet, and the Pods that the ReplicaSet controller
+  // creates may be exempt.
   bool MayExemptPodCreator(const match::AdmissionRequest& request,
                            const provider::Authorizer* roles) const;
 
-  // Whether the text consists of `[kind,namespace,name]` entries and nothing else.
+  // Returns true if the text consists only of `[kind,namespace,name]` entries.
   static bool IsWellFormed(std::string_view resource_filters);
 
   const std::vector<Resource>& resources() const { return resources_; }
@@ -60,12 +61,15 @@ class RequestFilter {
 
   std::vector<Resource> resources_;
   std::vector<std::string> usernames_, groups_, roles_, cluster_roles_;
-  bool has_conditions_ = false;  // the API server evaluates them, and they can exempt anybody
+  // True if the settings have match conditions. The API server evaluates those, and they could
+  // exempt any user.
+  bool has_conditions_ = false;
 };
 
-// The filter of a ConfigMap kyverno/kyverno among the files; an empty one if there is none.
+// Returns the filter of the ConfigMap kyverno/kyverno among the input files, or an empty filter if
+// there is no such ConfigMap.
 RequestFilter FilterOfFiles(const engine::Snapshot& snapshot);
-// Whether that exempts the request.
+// Returns true if the ConfigMap kyverno/kyverno among the input files exempts the request.
 bool IsFiltered(const engine::Snapshot& snapshot, const match::AdmissionRequest& request);
 
 }  // namespace portcullis::webhooks

@@ -9,7 +9,8 @@
 
 namespace portcullis::webhooks {
 
-constexpr std::string_view kCallPrefixes[] = {"", "first-", "again-"};  // by Route::Call
+// The prefixes are indexed by Route::Call.
+constexpr std::string_view kCallPrefixes[] = {"", "first-", "again-"};
 
 std::optional<Route> Route::Parse(std::string_view segment) {
   if (!segment.starts_with("route.") || std::ranges::count(segment, '.') != 3) return std::nullopt;
@@ -49,8 +50,8 @@ bool Route::Selects(const policy::PolicyInfo& policy, std::string_view names) co
     return (std::string(kinds) + ".").find("." + word + ".") != std::string::npos;
   };
   if (!kinds.empty() && !lists(go::ToLower(policy.kind))) return false;
-  // A request meets the mutations of one kind in a namespace in one webhook, unless `kinds` lists
-  // the word `named`.
+  // The path need not name namespaced policies, because one webhook runs all mutations of one kind
+  // in a namespace. That does not hold if `kinds` lists the word `named`.
   const bool has_all = kinds.empty() ? kind != "any" : !lists("named");
   if (names.empty() || (has_all && !policy.ns.empty())) return true;
   return HasSegment(names, NameSegment(policy.name));

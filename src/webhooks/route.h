@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_WEBHOOKS_ROUTE_H_
 #define PORTCULLIS_WEBHOOKS_ROUTE_H_
 
-// The path segment `route.REVISION.KIND.MODE`, which tells a replica what the webhook configuration
-// expects of it. Pure functions.
+// Builds and parses the URL path segment `route.REVISION.KIND.MODE`, which tells a replica what the
+// webhook configuration expects of it. All functions are pure.
 
 #include <cstddef>
 #include <cstdint>
@@ -14,37 +14,41 @@
 
 namespace portcullis::webhooks {
 
-// As Route::kind: the webhook records requests for the controllers, and validates nothing.
+// The Route::kind of a webhook that records requests for the controllers, and validates nothing.
 inline constexpr std::string_view kRecordingKind = "record";
 
 inline constexpr std::string_view kKindsPrefix = "kinds.";
 
 struct Route {
-  // A digest of the webhook's policies as the writer of the configuration had them; "0" in a
-  // configuration that does not follow its policies.
+  // A digest of the webhook's policies at the time when the configuration was written. It is "0" in
+  // a configuration that is not updated with its policies.
   std::string_view revision = "0";
-  std::string_view kind = "any";  // of the policies, in lower case
-  // Of a mutating webhook for several kinds: the next segment, `kinds.KIND.KIND`. Earlier releases
-  // take it for the name of a policy.
+  std::string_view kind = "any";  // the kind of the policies, in lower case
+  // For a mutating webhook with several policy kinds, the next path segment: `kinds.KIND.KIND`.
+  // Earlier releases read that segment as the name of a policy.
   std::string_view kinds = {};
-  bool once = false;  // another call makes the second run of its policies
-  // With a webhook for second runs (second_call.h), KIND starts with `first-` or `again-`.
+  bool once = false;  // true if another call does the policies' second run
+  // If a separate webhook does the second run of mutations (second_call.h), KIND starts with
+  // `first-` or `again-`.
   enum class Call : std::uint8_t { kOnly, kFirst, kAgain };
   Call call = Call::kOnly;
 
-  // Borrows from `segment`. Nullopt: it is the name of a policy.
+  // Parses a path segment, and borrows from it. Returns nullopt if the segment is a policy's name
+  // and not a route.
   static std::optional<Route> Parse(std::string_view segment);
   std::string Segment() const;
   bool records() const { return kind == kRecordingKind; }
   bool is_pinned() const { return revision != "0"; }
-  // Whether the policy belongs to a webhook with this route, followed by `names`.
+  // Returns true if the policy belongs to the webhook with this route. `names` is the rest of the
+  // path, which lists policy names.
   bool Selects(const policy::PolicyInfo& policy, std::string_view names) const;
 };
 
-// A policy's name as a path segment that the API server accepts.
+// Returns a policy's name as a path segment that the API server accepts. A name that is not a DNS
+// subdomain is replaced by its digest.
 std::string NameSegment(std::string_view name);
 
-// The first hexadecimal digits of the SHA-256.
+// Returns the first `digits` hexadecimal digits of the text's SHA-256 hash.
 std::string ShortDigest(std::string_view text, std::size_t digits);
 
 }  // namespace portcullis::webhooks

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_WEBHOOKS_RULE_LIST_H_
 #define PORTCULLIS_WEBHOOKS_RULE_LIST_H_
 
-// Resource rules whose copies share their memory until one is edited. Most tenants' policies have
-// the same rules, and planning their webhooks copies each list several times. A value type.
+// A copy-on-write list of resource rules. Most namespaced policies have the same rules, and
+// planning their webhooks copies each list several times.
 
 #include <cstddef>
 #include <memory>
@@ -30,7 +30,8 @@ class RuleList {
   bool empty() const { return size() == 0; }
   Rules ToVector() const { return {begin(), end()}; }
 
-  // The reference is valid until the list is copied.
+  // Returns the rules for editing, and first copies them if they are shared. The reference is valid
+  // until the list is copied.
   Rules& Edit() {
     if (rules_.use_count() != 1) rules_ = std::make_shared<Rules>(ToVector());
     return *rules_;
@@ -46,11 +47,12 @@ class RuleList {
   std::shared_ptr<Rules> rules_;
 };
 
-// Remembers one result for each different list of rules, or for each different IndexEntry.
+// Caches one result for each distinct list of rules, or for each distinct IndexEntry.
 template <typename Result>
 class MatchCache {
  public:
-  // Calls `compute` unless an equal `match` has been seen. The result lives as long as the cache.
+  // Returns the cached result for `match`, and calls `compute` if there is none yet. The result
+  // lives as long as the cache.
   template <typename Match, typename Compute>
   const Result& Get(const Match& match, const Compute& compute) {
     const auto [known, is_new] = results_.try_emplace(engine::MatchKey(match));

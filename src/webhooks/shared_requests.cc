@@ -20,7 +20,8 @@ bool HasWildResource(const Rule& rule) {
          rule.resources[0].subresource == "*";
 }
 
-// The operations with which the rules match `subresource` of that version.
+// Returns the operations, as bits, with which the rules match `subresource` in the version of
+// `kind`.
 unsigned OperationsOn(const schema::Kind& kind, const std::string& subresource,
                       std::span<const Rule> rules) {
   const auto fits = [](const std::string& pattern, std::string_view text) {
@@ -36,7 +37,7 @@ unsigned OperationsOn(const schema::Kind& kind, const std::string& subresource,
   return out;
 }
 
-// The versions of each known resource that the rule names.
+// Returns the list of versions of each known resource that the rule names.
 std::vector<std::vector<const schema::Kind*>> ResourcesNamedBy(const Rule& rule,
                                                                const schema::TypeTable& types) {
   const std::string& group = rule.groups[0];

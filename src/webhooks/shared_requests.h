@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_WEBHOOKS_SHARED_REQUESTS_H_
 #define PORTCULLIS_WEBHOOKS_SHARED_REQUESTS_H_
 
-// Which requests one webhook can answer for policies that otherwise need different ones. Pure.
+// Works out which requests one shared webhook can answer for policies that would otherwise need
+// separate webhooks. All functions are pure.
 
 #include <span>
 #include <string>
@@ -12,23 +13,25 @@
 
 namespace portcullis::webhooks {
 
-// The parts of `rules` about one known resource each, which has one version and is not protected
-// (protected_requests.h). `rules` are SingleRules.
+// Returns the rules that a shared webhook can take over. Each is about one known resource that has
+// a single version and is not protected (protected_requests.h). `rules` must come from SingleRules.
 std::vector<match::Rule> ShareableRules(std::span<const match::Rule> rules,
                                         const schema::TypeTable& types);
 
-// Takes the requests of ShareableRules away from SingleRules. Returns those of `shared` that a
-// wildcard still matches.
+// Removes the requests of `shared` from `rules`, and returns the rules of `shared` that a wildcard
+// still matches. `rules` must come from SingleRules, and `shared` from ShareableRules.
 std::vector<match::Rule> RemoveShared(std::vector<match::Rule>& rules,
                                       std::span<const match::Rule> shared);
 
-// A match condition that holds for all requests but those of ShareableRules.
+// Returns a match condition that is true for all requests except those of `shared`, which comes
+// from ShareableRules.
 std::string ConditionExcept(std::span<const match::Rule> shared);
 
-// The API server converts an object only if no rule of a webhook names its version. So policies
-// that share a webhook must name the same versions, which they do if this text is equal. It is
-// empty if `rules`, which are SingleRules, name all versions of their resources.
-// `only_unconvertible`: of those that have a conversion webhook.
+// Returns a text that describes which API versions `rules` name, or an empty string if they name
+// all versions of their resources. Policies may share a webhook only if their texts are equal,
+// because the API server converts an object only if no rule of the webhook names its version.
+// `rules` must come from SingleRules. With `only_unconvertible`, only resources with a conversion
+// webhook are considered.
 std::string NamedVersions(std::span<const match::Rule> rules, const schema::TypeTable& types,
                           bool only_unconvertible = false);
 

@@ -29,15 +29,17 @@ bool HasClassicGroup(const Value& object) {
   return object.StringAt("apiVersion").starts_with("kyverno.io/");
 }
 
-// The server reads classic policies as v1, which has more fields and defaults than v2beta1.
+// Relabels a classic policy as v1, the version in which the server reads it. That version has more
+// fields and defaults than v2beta1.
 Value InWatchedVersion(const Value& object, base::Arena& arena) {
   const policy::PolicyKind* kind = policy::FindPolicyKind(object.StringAt("kind"));
   if (kind == nullptr || !kind->has_rules) return object;
   return doc::WithEntry(arena, object, "apiVersion", Value::String("kyverno.io/v1"));
 }
 
-// The API server's checks of names and number. The loader has compiled the expressions, which may
-// use functions that the API server lacks.
+// Checks the names and the number of match conditions as the API server does. Their expressions are
+// not checked here: the loader has compiled them, and they may use functions that the API server
+// lacks.
 void CheckConditionNames(const Value& spec, base::Arena& arena, policy::FieldErrors& errors) {
   doc::ListBuilder conditions;
   for (const Value& condition : doc::Items(spec, "matchConditions")) {
@@ -49,7 +51,9 @@ void CheckConditionNames(const Value& spec, base::Arena& arena, policy::FieldErr
                                       errors);
 }
 
-// Of a document that loads. The classic loader checks such fields itself.
+// Returns errors for the rules, selectors and match conditions that would be invalid in a webhook
+// configuration. The document must load without errors. Classic policies are skipped, because their
+// loader checks these fields.
 base::ErrorList WebhookFieldErrors(const Value& object, base::Arena& arena) {
   const policy::PolicyKind* kind = policy::FindPolicyKind(object.StringAt("kind"));
   if (object.StringAt("kind") == "PolicyException") {
@@ -82,7 +86,8 @@ base::ErrorList WebhookFieldErrors(const Value& object, base::Arena& arena) {
   return errors.list();
 }
 
-// One line: the API server drops a warning that has a control character.
+// Formats an error as a single line, because the API server drops a warning that has a control
+// character.
 std::string DiagnosticLine(const base::Error& error) {
   std::string line = error.message.substr(0, error.message.find('\n'));
   if (line.find(error.path) == std::string::npos) line = error.path + ": " + line;
@@ -113,7 +118,7 @@ std::vector<std::string> DetailedWarnings(const policy::LoadReport& compatible,
                                           const policy::LoadReport& strict,
                                           std::string_view denial) {
   std::vector<std::string> warnings = compatible.warnings;
-  // Whether a field is unknown is decided by the strict load.
+  // Drop these warnings, because the strict load decides which fields are unknown.
   std::erase_if(warnings, [](const auto& text) { return text.starts_with("unknown field "); });
   for (const base::Error& error : strict.errors) {
     const std::string line = DiagnosticLine(error);
@@ -127,11 +132,12 @@ std::vector<std::string> DetailedWarnings(const policy::LoadReport& compatible,
 
 // The write is denied if `compatible` has a refusal, or `strict` has errors.
 struct WriteReports {
-  policy::LoadReport compatible;  // as Kyverno reads the object
+  policy::LoadReport compatible;  // the result of loading the object as Kyverno does
   policy::LoadReport strict;
 };
 
-// Keeps only the findings, so that a check holds one compiled copy of the policy at a time.
+// Loads the document, and keeps only its errors, warnings and notes. That way a check holds only
+// one compiled copy of the policy at a time.
 policy::LoadReport FindingsOfLoad(const policy::SourceDocument& document, policy::LoadMode mode,
                                   base::Arena& arena) {
   engine::PolicySetBuilder builder;
@@ -184,7 +190,8 @@ bool NeedsNoWriteCheck(const match::AdmissionRequest& request) {
     if (before == nullptr || after == nullptr) return before == after;
     return doc::DataEqual(*before, *after);
   };
-  // Not only `spec`: a field that is indented too little ends up beside it.
+  // Compare all top-level fields and not only `spec`, because a field that is indented too little
+  // ends up beside `spec`.
   for (const Value& version : {request.object, request.old_object}) {
     if (!version.is_map()) return false;
     for (const doc::MapEntry& field : version.as_map()) {
