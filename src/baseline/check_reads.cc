@@ -21,16 +21,18 @@ using analysis::FieldOf;
 using doc::Value;
 using Keys = std::vector<std::string>;
 
-// A check fails only where these have let it run, so what they read does not add to its failure.
+// These fields only select the requests that a check runs on. The object fields that they read do
+// not contribute to the check's failure.
 constexpr std::string_view kSelectingFields[] = {
     "match",           "exclude",          "preconditions",        "celPreconditions",
     "matchConditions", "matchConstraints", "webhookConfiguration", "auditAnnotations"};
 
-// What `validate.podSecurity` reads, which no expression shows. Paths are separated by spaces.
+// Lists the fields that `validate.podSecurity` reads, since it has no expressions to analyse. Paths
+// are separated by spaces.
 struct PodSecurityReads {
-  std::string_view pod;        // below the Pod's spec
-  std::string_view container;  // below each container
-  std::string_view context;    // below the securityContext of both
+  std::string_view pod;        // paths below the Pod's spec
+  std::string_view container;  // paths below each container
+  std::string_view context;    // paths below the Pod's and containers' securityContext
 };
 constexpr PodSecurityReads kBaselineLevel = {
     "hostNetwork hostPID hostIPC hostUsers volumes/hostPath securityContext/sysctls/name",
@@ -66,7 +68,8 @@ void AddPodSecurity(const PodSecurityReads& level, ReadFields& pod) {
   pod.At(Keys{"metadata", "annotations", "*.security.*.kubernetes.io/*"});
 }
 
-// The keys that lead to the Pod template of a built-in workload. Nothing for other kinds.
+// Returns the keys that lead to the Pod template of a built-in workload. The list is empty for a
+// Pod, and other kinds give nullopt.
 std::optional<Keys> TemplateKeysOf(std::string_view kind) {
   constexpr std::string_view kWorkloads[] = {"Deployment", "DaemonSet", "StatefulSet",
                                              "ReplicaSet", "Job",       "ReplicationController"};
@@ -77,8 +80,8 @@ std::optional<Keys> TemplateKeysOf(std::string_view kind) {
   return Keys(steps.begin(), steps.end());
 }
 
-// `block` has the list of validations at `key`, and the variables. What is returned has only the
-// one validation, and only the variables that it needs.
+// Returns a copy of `block` that has only the validation `number` (counted from 1) of the list at
+// `key`, and only the variables that this validation needs.
 Value WithOneValidation(const Value& block, std::string_view key, std::size_t number,
                         base::Arena& arena) {
   const std::span<const Value> validations = doc::Items(block, key);
@@ -88,7 +91,7 @@ Value WithOneValidation(const Value& block, std::string_view key, std::size_t nu
   analysis::Texts needed = analysis::VariablesOfCel(validations[number - 1].StringAt("expression"));
   const std::span<const Value> variables = doc::Items(block, "variables");
   doc::ListBuilder kept;
-  // A variable may use only those before it.
+  // A variable can only use earlier variables, so one backward pass finds all that are needed.
   for (std::size_t i = variables.size(); i-- != 0;) {
     if (!needed.contains(variables[i].StringAt("name"))) continue;
     needed.merge(analysis::VariablesOfCel(variables[i].StringAt("expression")));
@@ -116,7 +119,8 @@ class ReadsFinder {
         AddPodSecurity(kRestrictedLevel, pod);
       out_.constants.insert(out_.constants.end(), {"RuntimeDefault", "ALL"});
     }
-    // The fields of a request about a proxy have other names in expressions than in the payload.
+    // In the HTTP and Envoy modes, expressions use other field names than the payload does, so the
+    // whole object counts as read.
     const std::string_view mode = FieldOf(rule.spec, "evaluation").StringAt("mode");
     if (rule.has_unknown_reads || mode == "HTTP" || mode == "Envoy") out_.object.is_whole = true;
     return std::move(out_);
@@ -162,7 +166,8 @@ class ReadsFinder {
     return Unknown();
   }
 
-  // Where a custom workload has its Pods is not known.
+  // Returns the node for the Pod template. The template of a custom workload cannot be located, so
+  // the whole object is then marked as read.
   ReadFields& PodTemplate() {
     if (template_) return out_.object.At(*template_);
     out_.object.is_whole = true;

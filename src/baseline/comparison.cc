@@ -87,13 +87,15 @@ bool Comparison::MayBeNamesake(const Identity& entry, const Identity& id,
 }
 
 Comparison::Allowance* Comparison::FindMoved(const Identity& id, const Observation& observed) {
-  // A source with entries of its own for the object was recorded as it is. Nothing has moved there.
+  // If the source already has entries for this object, the object was there when the baseline was
+  // written. So it cannot have moved there.
   const bool is_new_source =
       id.source != kStdinSource && id.source != kClusterSource && !HasEntriesIn(id);
   for (auto at = allowances_.lower_bound(WithoutSource(id));
        at != allowances_.end() && DiffersOnlyInSource(at->first, id); ++at) {
     const Identity& entry = at->first;
-    // An object that no release is known to deploy may take the entry of any.
+    // If no release (a Flux or Argo CD object) is known to deploy the object, it may use the entry
+    // of any release.
     const bool fits = entry.release.empty() == id.release.empty() || observed.releases.empty();
     if (!fits || at->second.used >= at->second.count ||
         (entry.source != id.source && !is_new_source) || !MayHaveMoved(entry, id, observed) ||
@@ -128,7 +130,7 @@ bool Comparison::Accept(const Identity& id, const Observation& observed, const F
       observed_.try_emplace(id, Entry{.id = id, .scope = scope_, .count = 0}).first->second;
   ++seen.count;
   seen.file = observed.file;
-  // People may have edited the reason.
+  // Prefer the reason of the existing entry, because users may have edited it.
   if (seen.reason.empty())
     seen.reason = reason == nullptr || reason->empty() ? observed.reason : *reason;
   return reason != nullptr;

@@ -45,7 +45,7 @@ struct Observation {
   // Returns the digests that earlier Portcullis releases stored in this format. An entry with one
   // of them accepts the problem too, and an update replaces it.
   std::function<std::vector<std::string>()> former_digests = {};
-  // Called if such an entry accepts the problem.
+  // Called if an entry with one of the `former_digests` accepts the problem.
   std::function<void()> on_former_digest = {};
 };
 

@@ -20,7 +20,7 @@ namespace {
 
 using doc::Value;
 
-// Longer texts in lists are known by their places.
+// A string in a list is identified by its text up to this length, and otherwise by its index.
 constexpr std::size_t kMaxName = 100;
 
 std::string ScalarText(std::string_view key, const Value& value) {
@@ -28,7 +28,8 @@ std::string ScalarText(std::string_view key, const Value& value) {
   return std::string(key == "image" ? RepositoryOfImage(value.as_string()) : value.as_string());
 }
 
-// The items of a list share one path.
+// Adds the path and type of `value` and of each field below it to `fields`. All items of a list
+// share one path.
 void AddFields(const Value& value, const std::string& path, bool is_release,
                std::set<std::string>& fields) {
   if (path == "/metadata/labels" || path == "/metadata/annotations") return;
@@ -53,10 +54,12 @@ std::string DigestOfFields(const Value& object, bool is_release) {
   return ShortDigest(base::Join(fields, "\n"));
 }
 
-// Longer texts may inject YAML into a template.
+// Returns true if the text has no white space. A value with white space could inject YAML into a
+// template, so it never counts as a routine setting.
 bool IsOneWord(std::string_view text) { return text.find_first_of(" \t\r\n") == text.npos; }
 
-// Such as `16`, `8.4` or `v3.1.0-rc.1`. A bare `v1` is usually the version of an API.
+// Returns true for a version such as `16`, `8.4` or `v3.1.0-rc.1`. A bare `v1` does not count,
+// because it is usually the version of an API.
 bool IsVersionNumber(const Value& value) {
   if (!value.is_string()) return value.is_number();
   std::string_view text = value.as_string();
@@ -64,7 +67,8 @@ bool IsVersionNumber(const Value& value) {
   return !text.empty() && base::IsDigit(text.front()) && IsOneWord(text);
 }
 
-// Operators and charts repeat the version of an image in a field of its own, and in labels.
+// Returns true for a version or a number of replicas, which digests ignore. This includes the
+// `version` fields and labels in which operators and charts repeat an image's version.
 bool IsRoutineSetting(std::string_view name, const Value& value) {
   if (name == "version" || name.ends_with(".version")) return IsVersionNumber(value);
   if (name == "app.kubernetes.io/version" || name == "helm.sh/chart")
@@ -78,7 +82,8 @@ std::string TextOfSetting(std::string_view key, std::string_view text) {
   return is_image ? WithoutImageVersion(text) : std::string(text);
 }
 
-// Helm values and patches are often YAML in a string.
+// Parses a multi-line string that holds a YAML map or list, as Helm values and patches often do.
+// Any other value is returned unchanged.
 Value ParsedIfYaml(const Value& value, base::Arena& arena) {
   if (!value.is_string() || value.as_string().find('\n') == std::string_view::npos ||
       value.as_string().find("\n---") != std::string_view::npos)
@@ -87,7 +92,8 @@ Value ParsedIfYaml(const Value& value, base::Arena& arena) {
   return parsed.is_map() || parsed.is_list() ? parsed : value;
 }
 
-// `key` is the nearest one above the value.
+// Returns the value without the settings that `rules` ignores, such as image tags. `key` is the
+// nearest map key above the value.
 Value WithoutRoutineSettings(const Value& written, std::string_view key, const DigestRules& rules,
                              base::Arena& arena) {
   const Value value = WithoutSecretValues(ParsedIfYaml(written, arena), arena);
@@ -95,7 +101,7 @@ Value WithoutRoutineSettings(const Value& written, std::string_view key, const D
   if (value.is_list()) {
     doc::ListBuilder items;
     for (const Value& item : value.as_list()) {
-      // The Helm parameters of an Application.
+      // An Argo CD Application lists its Helm parameters as items with a name and a value.
       const Value* setting = key == "parameters" ? item.Find("value") : nullptr;
       if (setting == nullptr || !rules.is_routine(item.StringAt("name"), *setting))
         items.Add(WithoutRoutineSettings(item, key, rules, arena));
@@ -119,12 +125,12 @@ std::string UnparsedText(std::string_view text) {
   return std::string(kinds.count("Secret") == kinds.size() ? "only a Secret" : text);
 }
 
-// What stands for one document of a text in a digest.
+// Returns the text that is hashed for one YAML document.
 std::string DocumentText(std::string_view text, const DigestRules& rules, bool is_verbatim) {
   base::Arena arena;
   const auto parsed = yaml::Parse(text, arena);
   if (!parsed.ok()) return rules.unparsed_text(text);
-  // The literals of a kustomization are the values of a Secret.
+  // A kustomization's `secretGenerator` holds a Secret's values, so it must not be hashed.
   const bool generates = parsed->Find("secretGenerator") != nullptr;
   const Value root = generates ? doc::WithoutEntry(arena, *parsed, "secretGenerator") : *parsed;
   if (!is_verbatim) return SortedYaml(WithoutRoutineSettings(root, {}, rules, arena));
@@ -179,7 +185,7 @@ std::string StablePath(const Value& object, std::string_view path) {
     } else if (at != nullptr && !step.is_index() && at->is_map()) {
       next = at->Find(step.key);
     }
-    // An item that is a text is its own name: another one in its place is another finding.
+    // A string item serves as its own name, so another string at the same index is another finding.
     std::string_view name;
     if (step.is_index() && next != nullptr) {
       if (next->is_map()) name = next->StringAt("name");
@@ -224,7 +230,7 @@ Value WithoutSecretValues(const Value& object, base::Arena& arena) {
       keys.Set(data->as_map()[i].key, Value::String("hidden"));
     out = doc::WithEntry(arena, out, field, keys.Build(arena));
   }
-  // kubectl keeps a copy of the values there.
+  // kubectl keeps a copy of the Secret's values in this annotation.
   const doc::Path copy = {"metadata", "annotations",
                           "kubectl.kubernetes.io/last-applied-configuration"};
   if (doc::Lookup(out, copy) == nullptr) return out;

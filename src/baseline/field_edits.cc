@@ -14,11 +14,12 @@ namespace {
 using doc::Value;
 
 struct ChangedChild {
-  const Value* old;  // points into its map or list
+  const Value* old;  // points into the parent map or list
   std::optional<Value> value;
 };
 
-// `changed` is in the order of the children.
+// Returns a copy of `node` with the given children replaced or removed. `changed` must be in the
+// order of the children.
 Value WithChangedChildren(const Value& node, std::span<const ChangedChild> changed,
                           base::Arena& arena) {
   std::vector<doc::MapEntry> members;
@@ -81,7 +82,7 @@ base::Result<Value> EditTogether(const Value& node, std::span<FieldEdit> edits, 
       others.insert(others.end(), group.begin(), group.end());
     }
   }
-  std::erase_if(others, std::mem_fn(&FieldEdit::removes_item));  // their items do not exist
+  std::erase_if(others, std::mem_fn(&FieldEdit::removes_item));  // these list items do not exist
   return EditOneByOne(WithChangedChildren(node, changed, arena), others, depth, arena);
 }
 

@@ -12,7 +12,8 @@
 namespace portcullis::baseline {
 namespace {
 
-// Stored baselines hold what a search found that made one edit after the other.
+// Stored baselines were computed with one edit at a time, so batched edits must give the same
+// result.
 TEST(FieldEditsTest, GivesWhatSingleEditsGive) {
   base::Arena arena;
   const doc::Value object =
@@ -24,7 +25,7 @@ TEST(FieldEditsTest, GivesWhatSingleEditsGive) {
   for (const char* text : {"a[0].x", "a[0].m.y", "a[1].m", "a[1].m.y", "a[1].m.z", "a[2].x", "b",
                            "b.p", "b.q", "b.r", "c", "c.d.e"})
     fields.push_back(doc::ParsePath(text).value());
-  std::vector<doc::Path> items;  // in an order in which no removal moves a later one
+  std::vector<doc::Path> items;  // ordered so that no removal shifts a later item
   for (const char* text : {"a[0].l[2]", "a[0].l[0]", "a[5]", "a[1]", "a[0]"})
     items.push_back(doc::ParsePath(text).value());
   std::mt19937 random(1);

@@ -44,7 +44,8 @@ constexpr doc::Field kFileFields[] = {{"findings", FieldType::kObjects, kFinding
                                       {"namesakes", FieldType::kObjects, kNamesakeFields},
                                       {"version", FieldType::kInteger}};
 
-// The keys of an identity, in the order of a line.
+// Maps a YAML key to a member of Identity. The tables below list the keys in the order in which
+// they are written.
 using IdentityKey = std::pair<std::string_view, std::string Identity::*>;
 constexpr IdentityKey kFindingKeys[] = {{"policy", &Identity::check},
                                         {"rule", &Identity::part},
@@ -80,14 +81,16 @@ Entry EntryFrom(const Value& item, Section section, std::int64_t file_version) {
   for (const auto& [key, member] : KeysOf(section)) entry.id.*member = item.StringAt(key);
   entry.scope = {std::string(item.StringAt("environment")), std::string(item.StringAt("command"))};
   entry.count = std::clamp<std::int64_t>(doc::IntegerAt(item, "count", 1), 0, kMostAlike);
-  // A namesake means the same in every version.
+  // An entry in the `namesakes` list means the same in every format version, so its version is not
+  // read.
   if (section != Section::kNamesakes) entry.version = doc::IntegerAt(item, "version", file_version);
   entry.reason = item.StringAt("reason");
   entry.file = item.StringAt("file");
   return entry;
 }
 
-// In flow style, where brackets and commas have a meaning.
+// Appends `key: text` to a YAML map in flow style. The text is quoted if it has a character that is
+// special there, such as a bracket or a comma.
 void AppendMember(std::string& line, std::string_view key, std::string_view text) {
   line.append(line.ends_with('{') ? "" : ", ").append(key).append(": ");
   const bool is_plain = text.find_first_of("[]{},#&*!|>'\"%@`: \t") == std::string_view::npos &&
@@ -114,7 +117,8 @@ std::string LineOf(const Entry& entry) {
   return line + "}\n";
 }
 
-// Findings are grouped by environment and policy, and the others by file.
+// Orders the file's entries. Findings are grouped by environment and policy, and all other entries
+// by file.
 bool ComesBefore(const Entry& a, const Entry& b) {
   const auto order = [](const Entry& one) {
     const bool is_finding = one.id.section == Section::kFindings;

@@ -22,7 +22,7 @@
 namespace portcullis::baseline {
 namespace {
 
-// The innermost field that begins at or before the place.
+// Returns the path of the innermost field that begins at or before the given line and column.
 doc::Path FieldAtPlace(const input::Document& object, const base::SourceSpan& place) {
   const auto position = [](const base::SourceSpan& span) {
     return std::pair(span.line, span.column);
@@ -75,8 +75,9 @@ std::vector<std::string> AllWithoutPasswords(std::vector<std::string> texts,
   return texts;
 }
 
-// The result is empty if there is no such patch, so that all other digests stay as they were
-// stored.
+// Returns a digest of the Kustomize patches whose data is masked although they select only
+// ConfigMaps. The result is empty if there is no such patch, so that the stored digests of all
+// other inputs stay valid.
 std::string DigestOfConfigMapPatches(const InputFiles& files, const std::string& directory,
                                      const std::string& edits = {}) {
   if (files.index == nullptr) return {};
@@ -85,7 +86,8 @@ std::string DigestOfConfigMapPatches(const InputFiles& files, const std::string&
   return texts.empty() ? "" : UnreadDigest(texts, kDigestRules);
 }
 
-// The same for the patches of an unbuilt kustomization or release.
+// Returns the digest of the ConfigMap patches of a kustomization, or of a Flux or Argo CD object,
+// that could not be built.
 std::string DigestOfConfigMapPatches(const InputFiles& files,
                                      const project::UncheckedInput& unchecked) {
   if (files.index == nullptr || unchecked.reason.unread.empty()) return {};
@@ -97,7 +99,7 @@ std::string DigestOfConfigMapPatches(const InputFiles& files,
   return parts;
 }
 
-// The texts of the files, without the patches for Secrets in them.
+// Returns the contents of the files, with the patches for Secrets removed.
 std::vector<std::string> TextsWithoutSecretPatches(project::Graph& graph,
                                                    std::set<std::string> files) {
   std::vector<std::string> texts;
@@ -149,7 +151,8 @@ std::vector<std::string> TextsOf(const std::set<std::string>& files) {
 std::string DigestOfUnread(project::Gap gap, const std::vector<std::string>& texts,
                            const DigestRules& rules) {
   if (texts.empty()) return {};
-  // The actions of a template may stand in comments, or parse as something else.
+  // A template is hashed as written, because its `{{ }}` actions may be inside YAML comments or may
+  // parse as something else.
   return gap == project::Gap::kTemplate ? TextsDigest(texts, rules) : UnreadDigest(texts, rules);
 }
 
@@ -190,7 +193,8 @@ Identity IdentityOfUnchecked(const project::UncheckedInput& unchecked, const Inp
     if (!reason.unbuilt.empty()) parts += DigestOfFiles(files, reason.unbuilt);
     id.digest = StoredDigest(parts + DigestOfConfigMapPatches(files, unchecked));
   } else if (reason.gap == project::Gap::kSchema) {
-    // Policies see every value of such an object, so only misspelt fields could hide in it.
+    // Only the object's schema is missing. Policies still see every value, so the digest needs only
+    // the field names, which could be misspelt.
     id.digest = project::IsRelease(object.StringAt("apiVersion"), object.StringAt("kind"))
                     ? ReleaseFieldsDigest(object)
                     : FieldsDigest(object);
@@ -226,7 +230,8 @@ const input::Document* WarningObserver::ObjectAt(const base::SourceSpan& place) 
     input::DocumentStream stream({{.path = place.file, .may_repeat_keys = true}},
                                  {.arena = &arena_});
     for (input::Document object; stream.Next(&object);) {
-      object.file = object.input = parsed_;  // other names die with the stream
+      // The stream's own file names do not outlive the stream.
+      object.file = object.input = parsed_;
       objects_.push_back(object);
     }
   }
@@ -251,7 +256,8 @@ Identity WarningObserver::IdentityOf(const base::Error& warning, const input::Do
     id.digest = ValueDigest(object->root, field);
   } else if (const std::string source(input::RenderedSource(id.source));
              source != id.source && project::IsFile(source)) {
-    id.object = project::FileNameOf(source);  // its source will be the whole chart
+    // The source will become the whole chart, so keep the file's name here.
+    id.object = project::FileNameOf(source);
   }
   return id;
 }

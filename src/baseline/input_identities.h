@@ -44,10 +44,12 @@ struct InputFiles {
   project::Graph& graph;
   // The path of the baseline file. It is never returned, even if it lies inside a chart.
   const std::string& baseline;
-  // Null gives the digests of Portcullis 0.5, which may depend on a patched value of a Secret.
+  // Masks the values that patches write into Secrets. If it is null, the digests are those of
+  // Portcullis 0.5, which may depend on such a value.
   SecretPatches* patches = nullptr;
-  // Finds the directories that releases patch. Null gives the digests of commit 8414e4e7, which
-  // mask a ConfigMap's data if the target has no kind, and mask no patch in a template.
+  // Finds the directories that Flux and Argo CD objects patch. If it is null, the digests are those
+  // of commit 8414e4e7. They mask a ConfigMap's data if the patch's target has no kind, and they
+  // mask no patch in a template.
   project::GitOpsIndex* index = nullptr;
 };
 

@@ -23,7 +23,8 @@ void UpdateNamesakes(std::vector<Entry>& entries, std::set<Identity> met,
   const auto is_own = [&environment](const Entry& entry) {
     return entry.id.section == Section::kNamesakes && entry.scope.environment == environment;
   };
-  std::map<std::string, std::set<Identity>> accepted;  // the places with entries, by object
+  // Maps each object to the sources and releases for which it has entries.
+  std::map<std::string, std::set<Identity>> accepted;
   for (const Entry& entry : entries) {
     if (is_own(entry)) met.insert(entry.id);
     if (entry.id.section != Section::kNamesakes && !entry.id.source.empty() &&
@@ -34,7 +35,7 @@ void UpdateNamesakes(std::vector<Entry>& entries, std::set<Identity> met,
   for (const Identity& place : met) {
     const auto others = accepted.find(place.object);
     if (others == accepted.end() || others->second.contains(place)) continue;
-    // Releases need to be told apart only for entries that name one.
+    // Two releases of the same source only need to be told apart if an entry names a release.
     const auto names_release = [](const Identity& other) { return !other.release.empty(); };
     if (std::ranges::any_of(others->second, names_release) ||
         std::ranges::count(others->second, place.source, &Identity::source) == 0)

@@ -20,7 +20,8 @@ bool MatchesTargetPattern(std::string_view pattern, std::string_view text) {
   return regex.ok() && (*regex)->FullMatch(text);
 }
 
-// A selector with any other term than KEY=VALUE matches nothing, which leaves the kind unknown.
+// Returns true if the labels match a selector of KEY=VALUE terms. A selector with any other term
+// matches nothing, so the target's kind stays unknown.
 bool MatchesTargetSelector(std::string_view selector, const doc::Value& labels) {
   return std::ranges::all_of(project::Split(selector, ','), [&](std::string_view term) {
     const std::vector<std::string_view> sides = project::Split(term, '=');
@@ -35,7 +36,7 @@ PatchTargets::PatchTargets(project::Graph& graph, const std::string& directory,
   const project::KustomizeBuild build(graph, directory, edits);
   std::set<std::string> paths = build.paths();
   for (const project::Kustomization* one : build.kustomizations()) {
-    // A merge patch looks like an object, but is none.
+    // Skip patch files: a merge patch looks like an object, but does not define one.
     for (const project::Kustomization::File& file : one->files) paths.erase(file.path);
     for (const auto& [key, kind] :
          {std::pair{"configMapGenerator", "ConfigMap"}, std::pair{"secretGenerator", "Secret"}}) {

@@ -19,7 +19,7 @@
 namespace portcullis::baseline {
 namespace {
 
-// Stands for each action of a template while the text is parsed.
+// This placeholder replaces each template action, such as `{{ .x }}`, while the text is parsed.
 constexpr const char* kActionWord = "__action__";
 
 std::string WithActionsAsWords(std::string_view text) {
@@ -33,7 +33,7 @@ std::string WithActionsAsWords(std::string_view text) {
   return out.append(rest);
 }
 
-// Returns the places at which `piece` stands in the text, and is not part of a longer word.
+// Returns the offsets at which `piece` occurs in the text without being part of a longer word.
 std::vector<std::size_t> PlacesOfPiece(const std::string& text, const std::string& piece) {
   const auto is_word = [&](std::size_t at) {
     return at < text.size() && std::isalnum(static_cast<unsigned char>(text[at])) != 0;
@@ -57,7 +57,8 @@ PatchedValues::PatchedValues(std::string text, const doc::Value& target) : text_
 }
 
 void PatchedValues::SearchText(std::string_view text, const doc::Value& target) {
-  // A line such as `{{ end }}` is no YAML.
+  // Drop lines that hold only template actions, such as `{{ end }}`, because they are not valid
+  // YAML.
   std::string plain;
   for (const std::string_view line : project::Split(text, '\n')) {
     if (!go::TrimSpace(absl::StrReplaceAll(std::string(line), {{kActionWord, ""}})).empty())
@@ -117,7 +118,7 @@ void PatchedValues::Collect(const doc::Value& value) {
 
 std::string PatchedValues::Masked() const {
   std::vector<std::pair<std::string, std::size_t>> pieces(pieces_.begin(), pieces_.end());
-  // The longest comes first, because a URL may contain a password that also stands alone.
+  // Mask the longest pieces first, because a URL may contain a password that also occurs alone.
   std::ranges::stable_sort(pieces, std::greater(),
                            [](const auto& one) { return one.first.size(); });
   std::string text = text_;

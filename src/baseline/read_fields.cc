@@ -23,7 +23,8 @@ bool IsListOfMaps(const Value& value) {
          });
 }
 
-// The nodes of the tree that one value of an object falls under. With wildcards there are several.
+// Tracks the ReadFields nodes that apply to one value while an object is traversed. With wildcard
+// keys, several nodes may apply.
 class ReadCursor {
  public:
   explicit ReadCursor(const ReadFields& root) : nodes_{&root} {}
@@ -54,7 +55,7 @@ class ReadCursor {
     return member;
   }
 
-  // The keys that the rule asks for, and those of the map that it reads.
+  // Returns the keys that the rule reads by name, and the existing keys of `value` that it reads.
   std::set<std::string_view> KeysOf(const Value& value) const {
     std::set<std::string_view> keys;
     for (const ReadFields* node : nodes_) {
@@ -75,14 +76,14 @@ class ReadCursor {
   }
 
   std::vector<const ReadFields*> nodes_;
-  bool is_whole_ = false;  // a node above is
+  bool is_whole_ = false;  // the rule reads an ancestor as a whole
   bool is_item_ = false;
 };
 
 std::string ReadText(const Value& value, const ReadCursor& cursor) {
   std::vector<std::string> parts;
   if (value.is_list()) {
-    // A violation that moves to an item of another name is another one.
+    // Include each item's name, so that a violation that moves to another item counts as new.
     for (const Value& item : value.as_list())
       parts.push_back(std::string(item.StringAt("name")) + ReadText(item, cursor.Item()));
     if (IsListOfMaps(value) && !cursor.is_ordered()) std::ranges::sort(parts);

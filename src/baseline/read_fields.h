@@ -36,10 +36,11 @@ struct ReadFields {
   // Returns the paths of the read fields that exist in the object.
   Places PlacesIn(const doc::Value& object) const;
 
-  // Returns the other fields that the rule reads, if it stops at the field `stop`. Absent fields
-  // are included, because their absence may be a violation. With `has_seen_other_items`, the other
-  // items of the lists around `stop` are left out. Lists that the rule reads alike, such as
-  // `containers` and `initContainers`, count as one list.
+  // Returns the other fields that the rule reads, given that it has stopped at the field `stop`.
+  // Absent fields are included, because their absence may be a violation. With
+  // `has_seen_other_items`, the other items of the lists that contain `stop` are left out. Lists in
+  // which the rule reads the same fields, such as `containers` and `initContainers`, count as one
+  // list.
   std::vector<doc::Path> FieldsBeside(const doc::Value& object, doc::PathView stop,
                                       bool has_seen_other_items) const;
 

@@ -21,7 +21,8 @@ using doc::Value;
 
 bool IsSecretDataField(std::string_view key) { return key == "data" || key == "stringData"; }
 
-// `patch` is a merge patch, a JSON patch, one operation, or the text of a patch.
+// Masks what the patch writes into `data` or `stringData`. `patch` is a merge patch, a JSON patch,
+// one operation, or the text of a patch.
 Value WithPatchedDataHidden(const Value& patch, base::Arena& arena) {
   if (patch.is_string())
     return doc::MakeString(arena, HideInDocuments(patch.as_string(), WithPatchedDataHidden));
@@ -42,7 +43,7 @@ Value WithPatchedDataHidden(const Value& patch, base::Arena& arena) {
 }
 
 Value WithInlinePatchesHidden(const Value& value, base::Arena& arena) {
-  // One patch may add another to a Flux or Argo CD object.
+  // Search inside strings too, because a patch may add another patch to a Flux or Argo CD object.
   if (value.is_string() && value.as_string().find_first_of("\n{") != std::string_view::npos)
     return doc::MakeString(arena, HideInDocuments(value.as_string(), WithInlinePatchesHidden));
   if (value.is_list()) {
@@ -123,7 +124,7 @@ Value SecretPatches::TargetOfFile(const std::string& text, project::Graph& graph
     const project::Kustomization& kustomization = *graph.KustomizationIn(directory);
     for (const project::PatchFields& patch : graph.PatchesOf(kustomization))
       add(patch.file, patch.target);
-    // That list lacks the files that cannot be parsed, such as templates.
+    // PatchesOf omits the files that cannot be parsed, such as templates, so add those here.
     for (const char* key : {"patches", "patchesJson6902"}) {
       for (const Value& item : doc::Items(kustomization.root, key))
         add(project::JoinPath(directory, item.StringAt("path")), doc::FieldAt(item, {"target"}));

@@ -17,7 +17,7 @@
 namespace portcullis::baseline {
 namespace {
 
-// Shorter texts occur everywhere by chance.
+// Shorter values are not masked, because they occur everywhere by chance.
 constexpr std::size_t kShortestSecret = 4;
 
 bool IsInsideWord(std::string_view text, std::size_t at) {
@@ -25,13 +25,15 @@ bool IsInsideWord(std::string_view text, std::size_t at) {
   return at != 0 && at < text.size() && is_word(text[at - 1]) && is_word(text[at]);
 }
 
-// A user name such as `postgres` is often the name of a container and of its image, too.
+// Returns true for a field that is never masked. A Secret may hold a user name such as `postgres`,
+// which is often also the name of a container and of its image.
 bool IsPublicField(std::string_view key) {
   constexpr std::string_view kKeys[] = {"apiVersion", "kind", "name", "namespace", "image"};
   return std::ranges::count(kKeys, key) != 0;
 }
 
-// The length of the hexadecimal word with which the text begins; 0 for a short word or a number.
+// Returns the length of the hexadecimal word at the start of the text. Returns 0 if the word is too
+// short for a hash, or has only decimal digits.
 std::size_t HashLengthAtStart(std::string_view text) {
   constexpr std::size_t kShortestHash = 8;
   const std::size_t end = std::min(text.find_first_not_of("0123456789abcdefABCDEF"), text.size());
@@ -40,7 +42,8 @@ std::size_t HashLengthAtStart(std::string_view text) {
   return is_hash ? end : 0;
 }
 
-// In lower case. An environment variable or a Helm parameter has its name beside its value.
+// Returns the lower-case name of the setting at `key`. For the `value` of an environment variable
+// or a Helm parameter, that is the `name` beside it.
 std::string SettingName(const doc::Value& map, std::string_view key) {
   return go::ToLower(key == "value" ? map.StringAt("name") : key);
 }
@@ -52,7 +55,8 @@ bool IsNameOfHash(std::string_view name) {
 bool IsPassword(std::string_view name, const doc::Value& value) {
   constexpr std::string_view kEndings[] = {"password",  "token",     "apikey",
                                            "accesskey", "secretkey", "clientsecret"};
-  // Several lines may inject YAML into a template, and a variable is no password.
+  // A multi-line value is not masked, because it may inject YAML into a template. Nor is a
+  // reference to a variable, which is not a password.
   const std::string_view text = value.is_string() ? value.as_string() : "";
   return !text.empty() && text != "true" && text != "false" && text.find('\n') == text.npos &&
          text.find("${") == text.npos && text.find("{{") == text.npos &&

@@ -21,7 +21,8 @@ bool IsAtOrBelow(const std::filesystem::path& path, const std::filesystem::path&
   return std::ranges::mismatch(directory, path).in1 == directory.end();
 }
 
-// Objects may move between the templates of a chart, so the chart is their source.
+// Returns the directory of the chart or kustomization that `path` belongs to. Objects may move
+// between a chart's templates, so the whole chart counts as their source.
 std::filesystem::path RenderedDirectory(const std::filesystem::path& path) {
   if (project::IsDirectory(path)) return path;
   for (auto at = path.parent_path(); at.has_relative_path(); at = at.parent_path()) {
@@ -104,7 +105,8 @@ bool Sources::IsGone(const std::string& source, const std::string& resource) {
 bool Sources::IsDefinedOutsideInputs(const std::string& resource) {
   if (outside_) return outside_->MayDefine(resource);
   Contents& outside = outside_.emplace(Contents{});
-  // A stream or a cluster may stand for any of the files.
+  // Input from stdin or a cluster may correspond to any file, so no file counts as outside the
+  // inputs.
   if (inputs_.empty() || std::ranges::count(inputs_, "-") != 0) return false;
   project::InputPaths inputs;
   inputs.Add(inputs_);

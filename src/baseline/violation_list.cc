@@ -25,9 +25,10 @@ using doc::Value;
 using project::CheckResult;
 using State = CheckResult::State;
 
-constexpr std::size_t kMostEvaluations = 2000;  // for one check on one object
+// The search runs one check on at most this many copies of an object.
+constexpr std::size_t kMostEvaluations = 2000;
 
-// A value for a field, or its removal.
+// A new value for a field, or nullopt to remove the field.
 using Replacement = std::optional<Value>;
 
 using Edit = FieldEdit;
@@ -42,7 +43,8 @@ doc::PathView ItemAround(doc::PathView path) {
   return path;
 }
 
-// An entry holds these anyway.
+// Returns true for the fields that identify the object, such as its kind and name. A baseline entry
+// already includes them.
 bool NamesTheObject(doc::PathView path) {
   if (path.size() == 1)
     return path[0].key == "kind" || path[0].key == "apiVersion" || path[0].key == "metadata";
@@ -62,8 +64,8 @@ struct ImageParts {
   }
 
   std::string_view repository;
-  std::string_view tag;     // with its colon
-  std::string_view digest;  // with its @
+  std::string_view tag;     // includes the leading colon
+  std::string_view digest;  // includes the leading @
 };
 
 bool IsImage(const Value& object, doc::PathView path) {
@@ -141,7 +143,8 @@ class RepairSearch {
     return edits;
   }
 
-  // The path in the original object of what a result names in the edited one.
+  // Translates the path in `result` from the edited object to the original one, by allowing for the
+  // list items that `edits` removed.
   static doc::Path OriginalPath(const CheckResult& result, const Edits& edits) {
     doc::Path path = doc::ParsePath(result.path).value_or({});
     for (std::size_t depth = 0; depth < path.size(); ++depth) {
@@ -158,7 +161,8 @@ class RepairSearch {
     return path;
   }
 
-  // What to try in a field that has the value `old`, or that is absent.
+  // Returns the replacements to try in a field whose value is `old`. `old` is null if the field is
+  // absent.
   std::vector<Replacement> ReplacementsFor(const Value* old) {
     const bool is_absent = old == nullptr || old->is_null();
     std::vector<Replacement> out = {is_absent ? Replacement(Value::EmptyMap()) : std::nullopt};
@@ -167,7 +171,7 @@ class RepairSearch {
         out.emplace_back(candidate);
     }
     if (is_absent) {
-      // The API server drops empty maps and lists.
+      // Also try a non-empty map and list, because the API server drops empty ones.
       const Value named = doc::WithEntry(arena_, Value::EmptyMap(), "name", Value::String("1"));
       out.insert(out.end(), {named, doc::MakeList(arena_, {&named, 1})});
     }
@@ -178,9 +182,11 @@ class RepairSearch {
     return out;
   }
 
-  // Changes the field until the check passes or reports another one.
+  // Tries new values in the reported field until the check passes or reports another field. Returns
+  // false if no value has that effect.
   bool RepairReportedField() {
-    constexpr int kMostRepairs = 3;  // of one field, about which a check may have several demands
+    // A check may have several requirements for one field, so it may report the field again.
+    constexpr int kMostRepairs = 3;
     const doc::Path& path = reported_.emplace_back(OriginalPath(current_, repairs_));
     const Value* old = doc::Lookup(check_.object, path);
     if (path.empty() || (old != nullptr && HoldsMaps(*old)) ||
@@ -199,7 +205,8 @@ class RepairSearch {
 
   static bool HasMovedOn(const doc::Path& from, const doc::Path& to, const CheckResult& result) {
     if (to.empty()) return result.state == State::kFail;
-    // A new map may lack fields, but a complaint about a made-up item means a wrong guess.
+    // If the check now reports a field in a map that was added, that is progress. If it reports an
+    // item of a list that was made up, the guess was wrong.
     if (StartsWith(to, from)) return to.size() > from.size() && !to[from.size()].is_index();
     return !StartsWith(from, to);
   }
@@ -209,12 +216,14 @@ class RepairSearch {
                                [&leaf](const Edit& one) { return StartsWith(leaf, one.path); });
   }
 
-  // For a check that names no field: takes away all values that it reads, and puts back each one
-  // that it does not object to. An image is required, so it is replaced instead.
+  // Repairs the object for a check that reports no field. It removes all values that the check
+  // reads, and then restores each value that the check accepts. An image is a required field, so it
+  // is replaced instead of removed.
   bool RepairUnreportedFields() {
     std::vector<doc::PathView> leaves(places_.leaves.begin(), places_.leaves.end());
     std::erase_if(leaves, [this](doc::PathView leaf) { return IsRepaired(leaf); });
-    if (evaluations_ + leaves.size() >= kMostEvaluations) return false;  // each leaf takes one
+    // Each leaf needs one evaluation.
+    if (evaluations_ + leaves.size() >= kMostEvaluations) return false;
     const auto is_image = [this](doc::PathView leaf) { return IsImage(check_.object, leaf); };
     std::vector<Replacement> images = {std::nullopt};
     if (std::ranges::any_of(leaves, is_image)) {
@@ -236,7 +245,8 @@ class RepairSearch {
     return false;
   }
 
-  // A missing securityContext is no violation of its own if a missing field in it is one.
+  // Drops the repairs that only create the parent of another repair. For example, a missing
+  // securityContext is not a separate violation if a missing field in it is a violation.
   void DropCreatedParents() {
     const Edits all = repairs_;
     std::erase_if(repairs_, [&](const Edit& parent) {
@@ -246,8 +256,9 @@ class RepairSearch {
     });
   }
 
-  // A check may accept a setting on the Pod or on every container, and report the Pod's. That
-  // repair would also cover any container that is added later.
+  // Returns true if the repair is only needed because of the items of a nearby list. For example, a
+  // check may accept a setting on the Pod or on every container, and report the Pod's field. An
+  // entry for that field would also accept any container that is added later.
   bool StandsInForItems(const Edit& repair) {
     Edits edits = Without(repair);
     const std::size_t others = edits.size();
@@ -259,7 +270,7 @@ class RepairSearch {
     return edits.size() != others && !Evaluate(std::move(edits)).is_finding();
   }
 
-  // Whether the repaired object fails again if this field gets a wrong value.
+  // Returns true if the repaired object fails again when the field `leaf` gets a wrong value.
   bool IsStillChecked(const doc::Path& leaf) {
     const auto fails_with = [&](const Replacement& value) {
       return Evaluate(With({leaf, value})).state == State::kFail;
@@ -267,19 +278,20 @@ class RepairSearch {
     if (is_exhausted()) return false;
     if (IsRepaired(leaf)) return true;
     for (const Edit& repair : repairs_) {
-      // The check has objected to another item of this list as a whole.
+      // The check has rejected a whole item of this list, so it does check the list.
       const doc::PathView list = repair.path.first(repair.path.size() - 1);
       if (repair.removes_item() && StartsWith(leaf, list)) return true;
-      // What was wrong in the same field of another item is the best guess.
+      // The best guess for a wrong value is the one that the same field had in another item.
       const Value* wrong = doc::Lookup(check_.object, repair.path);
       if (wrong != nullptr && repair.path.back() == leaf.back() && fails_with(*wrong)) return true;
     }
-    // An item of which nothing is read has no value that could be wrong.
+    // If the check reads no field of a list item, the item has no value that could be wrong.
     if (leaf.back().is_index() && doc::ValueAt(check_.object, leaf).is_map()) return true;
     return std::ranges::any_of(ReplacementsFor(doc::Lookup(check_.object, leaf)), fails_with);
   }
 
-  // Looks for a repair of the image that keeps its tag and digest, or at least one of them.
+  // Finds out whether the image's tag and digest have to change, by looking for a repair that keeps
+  // one or both of them. It records the answer in `violation`.
   void BlameParts(const Edit& repair, Violation& violation) {
     const ImageParts old(doc::ValueAt(check_.object, repair.path).as_string());
     const std::string some_digest = "@sha256:" + std::string(64, 'a');
@@ -301,16 +313,17 @@ class RepairSearch {
 
   const FailedCheck& check_;
   base::Arena& arena_;
-  base::Arena scratch_;  // of one evaluation
-  CheckResult current_;  // with `repairs_`
-  Edits repairs_;        // their paths are in the next two
+  base::Arena scratch_;  // memory for one evaluation
+  CheckResult current_;  // the check's result with `repairs_` applied
+  Edits repairs_;        // the paths point into `reported_` and `places_`
   std::deque<doc::Path> reported_;
   ReadFields::Places places_;
   std::map<std::string, int> times_repaired_;
   std::size_t evaluations_ = 0;
 };
 
-// A text that a regular expression of literal parts would match.
+// Turns a simple regular expression into a text that it would match, by dropping its syntax and
+// replacing `.*` and `.+` with `x`.
 std::string WithoutRegexSyntax(std::string_view pattern) {
   std::string out;
   for (std::size_t i = 0; i < pattern.size(); ++i) {
@@ -353,8 +366,9 @@ std::string DigestOfValue(const Violation& violation, const Value& object,
   }
   std::string text = reads.Text(object, violation.path);
   if (!value->is_map()) return ShortDigest(text);
-  // A check may only ask for the type of a volume, but another hostPath is another violation. A
-  // container has many settings that have nothing to do with why it is reported.
+  // Also hash the scalar settings of a map or list item. A check may read only a volume's type, but
+  // another hostPath is another violation. Containers are exempt, because most of their settings
+  // are unrelated to the failure.
   text += ValueDigest(object, doc::RenderPath(violation.path));
   std::set<std::string> settings;
   if (violation.path.back().is_index() && value->Find("image") == nullptr) {
@@ -400,7 +414,7 @@ std::vector<Value> CandidatesFor(std::span<const std::string> constants, base::A
   const project::RuleTerms terms(doc::WithEntry(arena, Value::EmptyMap(), "spec", spec), {});
   std::vector<Value> candidates;
   for (const Value& value : terms.candidates()) candidates.push_back(doc::DeepCopy(arena, value));
-  // These exceed most limits.
+  // Add a number and a quantity that exceed most limits.
   constexpr std::int64_t kLarge = 2'000'000'000;
   candidates.insert(candidates.end(), {Value::Int(kLarge), Value::String("999999Gi")});
   return candidates;

@@ -50,7 +50,8 @@ struct Violation {
 // returned values live in `arena`.
 std::vector<Violation> ListViolations(const FailedCheck& check, base::Arena& arena);
 
-// Returns a copy of `object` in which `all` are repaired, except `violation`, which is one of them.
+// Returns a copy of `object` in which every violation in `all` is repaired, except for `violation`,
+// which must be an element of `all`.
 doc::Value WithOnly(const Violation& violation, std::span<const Violation> all,
                     const doc::Value& object, base::Arena& arena);
 

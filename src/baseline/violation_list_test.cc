@@ -34,8 +34,9 @@ class ReadsTest : public testing::Test {
     return reads.Text(Parse(a)) != reads.Text(Parse(b));
   }
 
-  // The check wants `a` and `b` to be true, unless `exempt` is. It reports `blamed`, or else the
-  // first that is not true.
+  // Returns the violations of a fake check that requires `a` and `b` to be true, unless `exempt`
+  // is. The check reports the field `blamed` if that is set, and otherwise the first field that is
+  // not true.
   std::vector<std::string> Listed(const std::string& text, const std::string& blamed) {
     const auto evaluate = [&](const Value& object) -> project::CheckResult {
       const auto is_true = [&object](const char* key) {

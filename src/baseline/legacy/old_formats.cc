@@ -12,7 +12,8 @@
 namespace portcullis::baseline {
 namespace {
 
-// The findings of versions 1 and 2, or else their other entries.
+// Returns the entries in formats 1 and 2: the policy findings if `findings` is true, and otherwise
+// all other entries.
 std::vector<Entry> EntriesBeforeVersion3(const File& file, bool findings) {
   std::vector<Entry> entries;
   std::ranges::copy_if(file.entries, std::back_inserter(entries), [findings](const Entry& entry) {
@@ -21,7 +22,9 @@ std::vector<Entry> EntriesBeforeVersion3(const File& file, bool findings) {
   return entries;
 }
 
-// After a partial update, dev may have entries of one version, and prod of another.
+// Returns a Comparison for the entries of one format version. It is also told where the other
+// entries' objects are, because after a partial update, dev/ may have entries of one version and
+// prod/ of another.
 Comparison ComparisonOfVersion(std::int64_t version, const File& file, const Scope& scope,
                                Coverage& coverage) {
   std::vector<Entry> own;
@@ -36,13 +39,14 @@ Comparison ComparisonOfVersion(std::int64_t version, const File& file, const Sco
 
 }  // namespace
 
-// Looks for the old entries that accept one observation.
+// Looks for the entries in old formats that accept one problem.
 class OldFormats::Search {
  public:
   Search(OldFormats& formats, const Observation& observed, const OldIdentitiesAt& identities_at)
       : formats_(formats), observed_(observed), identities_at_(identities_at) {}
 
-  // See Comparison::Fallback.
+  // Uses up an old entry that accepts `id`, and returns its `reason`, or null. This serves as the
+  // Comparison::Fallback.
   const std::string* Take(const Identity& id) {
     if (formats_.version_3_.Has(id)) return formats_.version_3_.Take(id, observed_);
     for (const project::Deployer& release : observed_.releases) {
@@ -80,7 +84,8 @@ class OldFormats::Search {
     return identities_;
   }
 
-  // An entry at the object's own place comes before one that has moved.
+  // Uses up a matching entry of format 3. An entry for the object's current source is preferred to
+  // one for a source that the object has moved from.
   const std::string* TakeInVersion3(const project::Deployer& release) {
     for (const bool is_own : {true, false}) {
       for (const Identity& old : Identities().version_3) {
@@ -97,7 +102,8 @@ class OldFormats::Search {
   }
 
   const std::string* TakeInVersion2() {
-    // What one command has converted, the looser entry of another must not accept again.
+    // If this command has already converted its entry to format 3, another command's looser entry
+    // of format 2 must not accept the problem.
     const auto is_converted = [this](const Identity& id) {
       return formats_.version_3_.IsRecordedByCommand(id);
     };
@@ -111,7 +117,7 @@ class OldFormats::Search {
   OldFormats& formats_;
   const Observation& observed_;
   const OldIdentitiesAt& identities_at_;
-  OldIdentities identities_;  // empty until they are needed
+  OldIdentities identities_;  // computed on first use
   std::optional<const std::string*> without_release_;
 };
 

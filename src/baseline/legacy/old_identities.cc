@@ -1,4 +1,5 @@
-// How versions 2 and 3 recorded unchecked inputs, errors and warnings.
+// Computes the identities under which baseline formats 2 and 3 recorded unchecked inputs, errors
+// and warnings.
 
 #include <initializer_list>
 #include <string_view>
@@ -38,8 +39,8 @@ std::string Version2ValuesDigest(const Value& object) {
 
 bool IsImageKeyInVersion3(std::string_view key) { return key == "image" || key == "images"; }
 
-// The first release of version 3 took any text for a tag. It left out a text that cannot be parsed
-// even if that only referred to a Secret.
+// The digest rules of the first Portcullis release with format 3. It accepted any text as an image
+// tag. It also left out an unparsable text that merely mentioned a Secret.
 constexpr DigestRules kFirstVersion3Rules = {
     .is_routine =
         [](std::string_view name, const Value& value) {
@@ -64,7 +65,8 @@ constexpr DigestRules kLaterVersion3Rules = {
         },
     .unparsed_text = [](std::string_view text) { return kDigestRules.unparsed_text(text); }};
 
-// The oldest entries of version 2 have no digest, so its lists end with an empty one.
+// Returns one copy of `id` for each digest. The oldest entries of format 2 have no digest, so
+// callers end the list for that format with an empty digest.
 std::vector<Identity> WithEachDigest(const Identity& id,
                                      std::initializer_list<std::string> digests) {
   std::vector<Identity> identities;
@@ -77,7 +79,8 @@ std::vector<Identity> WithEachDigest(const Identity& id,
 OldIdentities OldIdentitiesOfUnchecked(project::UncheckedInput unchecked, const InputFiles& files) {
   project::UncheckedReason& reason = unchecked.reason;
   const project::OldRecord& old = reason.old;
-  if (old.is_unnoticed && !old.source.empty()) return {};  // the entry is that of another release
+  // The old entry for that source belongs to another Flux or Argo CD object.
+  if (old.is_unnoticed && !old.source.empty()) return {};
   if (reason.error) {
     if (old.source.empty()) return {};  // no old baseline could accept this error
     reason.error->span.file = old.source;
