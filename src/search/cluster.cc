@@ -11,7 +11,8 @@ namespace {
 using doc::Value;
 using provider::Lookup;
 
-// Policies use the namespace and name of the request as keys, and values as lists.
+// Merges the tree `from` into `to`. Policies often index a map by the request's namespace or name
+// and parse the value as a list, so such constants are added for indexed maps.
 void AddReads(const Read& from, Read& to) {
   to.constants.insert(from.constants.begin(), from.constants.end());
   if (from.is_indexed) to.constants.insert({"default", "example", R"(["a"])"});
@@ -111,7 +112,8 @@ Lookup CaseCluster::ImageData(std::string_view image, base::Arena& arena) const 
 
 ClusterGenerator::ClusterGenerator(const Reads& reads, Random& random, base::Arena& arena)
     : random_(random), arena_(arena) {
-  // The expressions about a target call it `object`.
+  // Expressions refer to a mutation's target as `object`, so add the fields that are read in
+  // `object` too.
   AddReads(reads.lookups(), reads_.members["object"]);
   if (const auto own = reads.root().members.find("object"); own != reads.root().members.end())
     AddReads(own->second, reads_.members["object"]);

@@ -28,7 +28,7 @@ struct Question {
 struct Questions {
   // The lookups for which the search can make up objects.
   std::vector<Question> open;
-  // Whether a policy needed data that the user has not supplied and the search cannot make up, such
+  // True if a policy needed data that the user has not supplied and the search cannot make up, such
   // as the response to an HTTP call.
   bool has_unanswered = false;
 };

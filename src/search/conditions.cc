@@ -9,8 +9,8 @@
 namespace portcullis::search {
 namespace {
 
-// The operands of `&&`, `||`, `!` and `?:` that are written in the source and are not such
-// operations themselves.
+// Collects the conditions of an expression. These are the operands of `&&`, `||` and `!`, and the
+// tests of `?:`, that appear in the source and are not logical operations themselves.
 void CollectConditions(const cel::Ast& ast, cel::ExprId id, bool is_condition,
                        std::vector<cel::ExprId>& out) {
   const cel::Expr& expr = ast.node(id);
@@ -29,7 +29,8 @@ void CollectConditions(const cel::Ast& ast, cel::ExprId id, bool is_condition,
     CollectConditions(ast, child.expr, std::exchange(decides, false) || is_logic, out);
 }
 
-// Whether the expression at this place of a policy decides something, and does not make a value.
+// Returns true if the expression at this path of a policy makes a decision, instead of computing a
+// value.
 bool IsCondition(std::string_view path) {
   const doc::Path steps = doc::ParsePath(path).value_or({});
   return std::ranges::none_of(steps, [](const doc::PathStep& step) {
@@ -37,7 +38,8 @@ bool IsCondition(std::string_view path) {
   });
 }
 
-// The same text for every item of a list, and for every Pod controller.
+// Removes list indexes and Pod template prefixes, so that a condition has the same text for every
+// list item and every Pod controller.
 std::string GeneralText(std::string text) {
   for (const std::string_view step : {"spec.jobTemplate.", "spec.template."}) {
     for (std::size_t at = 0; (at = text.find(step, at)) != std::string::npos;)
@@ -94,7 +96,8 @@ void ConditionLog::Observe(const policy::ObservedExpression& expression,
 }
 
 void ConditionLog::ObserveComparison(const policy::ObservedComparison& comparison) {
-  // A map or list of a pattern is shown only where it is missing.
+  // A pattern's map or list is reported only when the object lacks it, so assume that the condition
+  // has also been true.
   const bool is_shape =
       comparison.text.ends_with(" fits an object") || comparison.text.ends_with(" fits a list");
   const std::string text = GeneralText(comparison.text);

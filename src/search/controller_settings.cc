@@ -10,7 +10,8 @@
 namespace portcullis::search {
 namespace {
 
-// The settings that are turned on, with their values, for each rule or policy that writes later.
+// Maps each generate, mutate-existing or cleanup rule to the settings that it turns on, with their
+// values.
 using SettingsByRule = std::map<std::string, std::map<std::string_view, std::string>>;
 
 SettingsByRule LaterSettingsOf(const world::PolicySources& policies) {
@@ -40,7 +41,8 @@ SettingsByRule LaterSettingsOf(const world::PolicySources& policies) {
   return out;
 }
 
-// Each value with its rule, or with an empty name if the other side lacks the rule.
+// Maps each setting to its pairs of rule name and value. The name is empty if the other version of
+// the policies lacks the rule.
 using SettingValues =
     std::map<std::string_view, std::multiset<std::pair<std::string, std::string>>>;
 

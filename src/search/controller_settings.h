@@ -11,8 +11,9 @@
 
 namespace portcullis::search {
 
-// Returns the names of the settings that differ. A rule that both sides have is compared with
-// itself. The others are compared as a whole, so that a conversion to CEL changes nothing.
+// Returns the names of the settings that differ. A rule that exists in both versions is compared
+// with its counterpart. All other rules are compared as one group, so that converting a policy to
+// CEL shows no change.
 std::vector<std::string> ChangedControllerSettings(const world::PolicySources& before,
                                                    const world::PolicySources& after);
 

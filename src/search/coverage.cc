@@ -6,7 +6,7 @@
 namespace portcullis::search {
 namespace {
 
-// False if there is no such list, or it is empty.
+// Adds the path of each item of `list` to `out`. Returns false if the list is missing or empty.
 bool AddItemPaths(const doc::Value* list, const std::string& path, std::vector<std::string>& out) {
   if (list == nullptr || !list->is_list()) return false;
   for (std::size_t i = 0; i < list->size(); ++i)

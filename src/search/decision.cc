@@ -86,12 +86,13 @@ void AddObjections(const engine::Answer& answer, Decision& out) {
   if (!answer.warnings.empty()) out.admission = std::max(out.admission, Admission::kWarned);
 }
 
-// Lists the scalars and empty containers of `after` that `before` does not have, and what is gone.
+// Lists the scalars and empty containers that are new or changed in `after`, and the fields that
+// were removed from `before`.
 class FieldChanges {
  public:
   explicit FieldChanges(std::vector<Effect::Field>& out) : out_(out) {}
 
-  // Null pointers are absent members.
+  // Compares one field. A null pointer means that the field is absent.
   void Add(const Value* before, const Value* after, int depth = 0) {
     constexpr int kMaxDepth = 100;
     if (after == nullptr) return out_.push_back({path_, "(removed)"});
@@ -132,7 +133,8 @@ class FieldChanges {
   std::string path_;
 };
 
-// The labels that tie a generated object to its policy and trigger differ with every rewrite.
+// Removes the labels that tie a generated object to its policy and trigger, because they change
+// whenever a policy is rewritten.
 Value WithoutOwnerLabels(const Value& object, base::Arena& arena) {
   const Value* labels = doc::LookupKeys(object, {"metadata", "labels"});
   if (labels == nullptr || !labels->is_map()) return object;
@@ -164,7 +166,7 @@ Effect EffectOf(const policy::ProducedObject& produced) {
   }
   base::Arena arena;
   Value object = WithoutOwnerLabels(produced.object, arena);
-  // The API server sets it, whatever a clone says.
+  // Ignore `generation`, which the API server sets whatever a cloned object says.
   object = doc::RemoveAt(arena, object, doc::Path{"metadata", "generation"}).value_or(object);
   FieldChanges(out.fields).Add(nullptr, &object);
   return out;
@@ -176,7 +178,8 @@ void SetDigest(Effect& effect) {
   effect.digest = std::hash<std::string>()(text);
 }
 
-// Two policies that do the same do no more than one.
+// Returns the sorted digests of the effects of one kind. Duplicates are removed, because two
+// identical effects do no more than one.
 std::vector<std::size_t> DigestsOf(const Decision& decision, Effect::Kind kind) {
   std::vector<std::size_t> out;
   for (const Effect& effect : decision.effects) {

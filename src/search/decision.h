@@ -16,8 +16,8 @@
 
 namespace portcullis::search {
 
-// These are ordered from mildest to strictest. An object gets the strictest that any policy gives
-// it.
+// The outcomes of admission, ordered from mildest to strictest. An object gets the strictest
+// outcome that any policy gives it.
 enum class Admission : std::uint8_t { kAdmitted, kAudited, kWarned, kDenied };
 std::string_view AdmissionName(Admission admission);
 
@@ -25,20 +25,20 @@ std::string_view AdmissionName(Admission admission);
 struct Objection {
   Admission admission = Admission::kAdmitted;
   bool is_error = false;
-  // It is empty if the API server itself rejects the object.
+  // The policy's name. It is empty if the API server itself rejects the object.
   std::string policy;
   std::string rule;
   std::string message;
   // The field of the object that is wrong.
   std::string path;
-  // The field of the policy that objects to it.
+  // The field of the policy that rejects the object.
   std::string policy_path;
 
-  // A failure is stronger than an error with the same consequence.
+  // Ranks objections. A failure ranks above an error with the same admission outcome.
   int strength() const { return (2 * static_cast<int>(admission)) + (is_error ? 0 : 1); }
 };
 
-// A change to the object of the request or to another one.
+// A change that policies make to the request's object or to another object.
 struct Effect {
   enum class Kind : std::uint8_t { kMutation, kGeneration, kTarget, kDeletion };
   struct Field {
@@ -49,7 +49,7 @@ struct Effect {
   };
 
   Kind kind = Kind::kMutation;
-  // It is empty for a mutation, which is the combined result of all policies.
+  // The policy's name. It is empty for a mutation, which is the combined result of all policies.
   std::string policy;
   // The "Kind/namespace/name" of a generated object or a target.
   std::string object;
@@ -60,7 +60,7 @@ struct Effect {
 
 struct Decision {
   Admission admission = Admission::kAdmitted;
-  // Whether `admission` comes from an evaluation error, and no violation leads to the same result.
+  // True if `admission` comes from an evaluation error, and no violation leads to the same result.
   bool by_error = false;
   // The strongest objection comes first.
   std::vector<Objection> objections;
@@ -71,8 +71,9 @@ struct Decision {
   std::string ToString() const;
 };
 
-// `answer` must come from an evaluation with engine::Options::rows. `mutated` is `object` after all
-// mutations. Either both have the API server's default values, or neither has.
+// Builds the decision from `answer`, which must come from an evaluation with engine::Options::rows.
+// `mutated` is `object` after all mutations. Either both have the API server's default values, or
+// neither has.
 Decision DecisionOf(const engine::Answer& answer, const doc::Value& object,
                     const doc::Value& mutated);
 
@@ -80,7 +81,7 @@ Decision DecisionOf(const engine::Answer& answer, const doc::Value& object,
 // marks them in `decision`, and Compare then only checks that they are present.
 void IgnoreRandomValues(Decision& decision, const Decision& again);
 
-// How the decision of the new policies differs from that of the old ones.
+// Says how the decision of the new policies differs from that of the old policies.
 enum class Change : std::uint8_t {
   kDenied,
   kWarned,
@@ -93,7 +94,8 @@ enum class Change : std::uint8_t {
   kMutation,
   kGeneration,
   kTargets,
-  // The admission is the same, but on one side it comes from an evaluation error.
+  // The admission outcome is the same, but for only the old or only the new policies it comes from
+  // an evaluation error.
   kError,
 };
 

@@ -33,7 +33,7 @@ bool StartsWith(doc::PathView path, doc::PathView front) {
   return path.size() >= front.size() && std::ranges::equal(path.first(front.size()), front);
 }
 
-// The quoted words in the API server's `supported values: "A", "B"`.
+// Returns the quoted words in an API server message such as `supported values: "A", "B"`.
 std::vector<std::string_view> SupportedValues(std::string_view message) {
   std::vector<std::string_view> out;
   std::size_t at = message.find("supported values:");
@@ -61,7 +61,8 @@ Generator::Generator(const schema::Kind& kind, const Read& reads, Random& random
     }
     AddMembers(read, steps[0].schema, steps);
     if (name != "object") continue;
-    // The generation counts the changes to the spec.
+    // If a policy reads `metadata.generation`, vary some fields of the spec, because the generation
+    // counts changes to it.
     if (const auto metadata = read.members.find("metadata");
         metadata != read.members.end() && metadata->second.members.contains("generation")) {
       steps.push_back(
@@ -83,7 +84,7 @@ Generator::Generator(const schema::Kind& kind, const Read& reads, Random& random
 void Generator::AddMembers(const Read& read, const schema::Schema* schema,
                            std::vector<Step>& steps) {
   if (schema != nullptr && schema->kind == NodeKind::kMap) {
-    // A constant that meets a map may be a key or a value.
+    // A constant that a policy uses with a map may be a key or a value, so try it as both.
     std::map<std::string, Read> entries = read.members;
     for (const std::string& constant : read.constants) entries[constant];
     entries["a"];
@@ -107,7 +108,8 @@ void Generator::AddMembers(const Read& read, const schema::Schema* schema,
     if (child != nullptr || schema == nullptr || schema->has(schema::Schema::kPreserveUnknown))
       AddSlot(name, member, child, steps);
   }
-  // `'livenessProbe' in keys(container)` names a field in a constant.
+  // A constant may be the name of a field, as in `'livenessProbe' in keys(container)`, so vary that
+  // field too.
   for (const std::string& name : read.constants) {
     if (schema != nullptr && !is_root && !read.members.contains(name) &&
         schema->FindField(name) != nullptr)
@@ -255,7 +257,7 @@ Value Generator::RepairOne(const Value& from, const validation::FieldError& erro
   const auto set = [&](const doc::Path& at, const Value& to) {
     return doc::SetAt(arena_, from, at, to, {.create_parents = true}).value_or(from);
   };
-  // A field of the innermost `spec` above the error.
+  // Returns the path of a field in the innermost `spec` that contains the error.
   const auto in_spec = [&](const char* field) {
     doc::Path at = path;
     while (!at.empty() && at.back().key != "spec") at.pop_back();
@@ -287,7 +289,8 @@ Value Generator::RepairOne(const Value& from, const validation::FieldError& erro
       return set(path, doc::WithEntry(arena_, *value, entry.key.as_string(), entry.value));
   }
   if (!StartsWith(edited_, path)) return doc::RemoveAt(arena_, from, path).value_or(from);
-  // The last change conflicts with a neighbour, as two sources of one volume do.
+  // The last change conflicts with a sibling field, as two sources of one volume do, so remove a
+  // sibling.
   if (error.reason == Reason::kForbidden && value->is_map()) path.pop_back();
   const Value* parent = doc::Lookup(from, path);
   if (!parent->is_map() || parent->size() == 0) return from;

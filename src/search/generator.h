@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_SEARCH_GENERATOR_H_
 #define PORTCULLIS_SEARCH_GENERATOR_H_
 
-// Makes up the cases for one kind of object. Here a case is a map with the members `object`,
+// Makes up test cases for one kind of object. Here a case is a map with the members `object`,
 // `namespace` and `userInfo`. Only the fields that policies read are varied. It is not thread-safe.
 
 #include <cstddef>
@@ -37,7 +37,7 @@ class Generator {
  private:
   struct Step {
     std::string name;
-    // For a list, this is the schema of its items.
+    // The field's schema, or for a list the schema of its items.
     const schema::Schema* schema = nullptr;
     bool is_list = false;
   };
@@ -65,8 +65,8 @@ class Generator {
   Random& random_;
   base::Arena& arena_;
   std::vector<Slot> slots_;
-  // The indexes into `slots_` to draw from. A field that the two sides read differently is listed
-  // several times, so that it is varied more often.
+  // The indexes into `slots_` to draw from. A field that the old and new policies read differently
+  // is listed several times, so that it is varied more often.
   std::vector<std::size_t> draws_;
   doc::Path edited_;
 };

@@ -14,7 +14,8 @@
 namespace portcullis::search {
 namespace {
 
-// Where the paths of an account lead in the tree. The first that fits counts.
+// Maps the prefix of a path from the policy analysis to its position in the tree. The first
+// matching entry is used.
 constexpr std::pair<std::string_view, std::string_view> kPlacesInTree[] = {
     {"object", "object"},
     {"oldObject", "object"},
@@ -78,7 +79,8 @@ void Reads::AddRule(const analysis::Rule& rule, std::size_t side) {
     node->fingerprints[side] += read.fingerprint;
   }
   for (const analysis::Write& write : rule.writes) {
-    // What a patch sets matters where the object has it already, with that value or another.
+    // Also vary the fields that a patch sets, because the result depends on whether the object
+    // already has them, and with which value.
     const std::size_t fingerprint = std::hash<std::string>()(write.op + write.value.value_or(""));
     for (std::size_t end = 0; end != write.path.npos;) {
       end = write.path.find('/', end + 1);
@@ -104,7 +106,7 @@ void Reads::Add(const doc::Value& document, std::size_t side) {
     checks_pod_security = checks_pod_security || rule.checks_pod_security;
   }
   if (!checks_pod_security) return;
-  // The standards read what their own CEL form reads.
+  // To learn which fields the Pod Security Standards read, analyse their CEL version.
   const std::string text = podsecurity::PolicyText({.level = podsecurity::Level::kRestricted});
   base::Arena arena;
   yaml::Splitter splitter(text);

@@ -2,7 +2,7 @@
 #define PORTCULLIS_SEARCH_READS_H_
 
 // Merges the analyses of all policies into one tree of the fields that the search varies. The tree
-// only guides the search, so a field too many does no harm. It is not thread-safe.
+// only guides the search, so an unnecessary field does no harm. It is not thread-safe.
 
 #include <cstddef>
 #include <cstdint>
@@ -25,16 +25,16 @@ struct Read {
   // The constants that the field is compared with. Numbers and booleans are stored as text.
   std::set<std::string> constants;
   bool is_list = false;
-  // Whether a policy reads the field's size.
+  // True if a policy reads the field's size.
   bool is_counted = false;
-  // Whether a policy converts the field to upper or lower case.
+  // True if a policy converts the field to upper or lower case.
   bool is_folded = false;
-  // Whether a policy selects a member of the field by a computed key.
+  // True if a policy selects a member of the field by a computed key.
   bool is_indexed = false;
-  // Whether the field is an image that a policy reads in parts, through the variable `images`.
+  // True if the field is an image that a policy reads in parts, through the variable `images`.
   bool is_image = false;
-  // For each side, the sum of the hashes of the expressions that read the field. The two sums
-  // differ if one of those expressions was edited.
+  // For the old and for the new policies, the sum of the hashes of the expressions that read the
+  // field. The two sums differ if one of those expressions was edited.
   std::size_t fingerprints[2] = {0, 0};
 };
 

@@ -14,7 +14,7 @@ class SearchReads : public testing::Test {
         "{apiVersion: kyverno.io/v1, kind: ClusterPolicy, spec: {rules: [" + rule + "]}}";
     reads.Add(yaml::Parse(arena_.CopyString(text), arena_).value(), side);
   }
-  // Null if it is not read.
+  // Returns the node at this path, or null if no policy reads it.
   const Read* At(std::initializer_list<const char*> names) const {
     const Read* at = &reads.root();
     for (const char* name : names) {

@@ -23,7 +23,8 @@ namespace {
 using doc::Value;
 using match::Operation;
 
-// What a document exempts that the search does not aim at; empty if there is nothing.
+// Returns a phrase for an exemption in the document that the search does not test, such as "the
+// containers of". Returns an empty string if there is none.
 std::string_view UntriedExemption(const Value& document) {
   const Value metadata = analysis::FieldOf(document, "metadata");
   const Value spec = analysis::FieldOf(document, "spec");
@@ -51,11 +52,12 @@ void AddUntriedExemptions(const Side& side, const Side& other, std::set<std::str
   }
 }
 
-// What a policy reads that the search does not vary; empty if there is nothing.
+// Returns a phrase for data that the policy reads and the search does not vary, or an empty string
+// if there is none.
 std::string UntriedReads(const Value& document, const Side& other) {
   const std::string title = std::string(document.StringAt("kind")) + " " +
                             std::string(analysis::FieldOf(document, "metadata").StringAt("name"));
-  // A template may have changed although its policy has not.
+  // Always report templates, which may have changed although their policy has not.
   if (!model::TemplateEntryNames(document).empty())
     return "what the templates of " + title + " read";
   const auto is_same = [&](const Value& one) { return doc::DataEqual(one, document); };
@@ -76,8 +78,9 @@ void AddUntriedReads(const Side& side, const Side& other, std::set<std::string>&
   }
 }
 
-// Varies the cases that showed something new: a condition with another outcome, under another
-// decision. Cases with few objections are preferred, because one violation hides the next.
+// A coverage-guided search. It keeps and varies each case that shows a new combination of a
+// condition's outcome and a decision. Cases that violate few policies are preferred, because one
+// violation hides the next.
 class Search {
  public:
   Search(const Side& before, const Side& after, const Options& options, base::Arena& arena)
@@ -101,7 +104,8 @@ class Search {
 
   Result Run() {
     for (Pool& pool : pools_) Begin(pool);
-    // Most changes to a small object lead to one that was tried before.
+    // Allow more attempts than objects, because most changes to a small object lead to one that was
+    // tried before.
     const std::size_t attempts = pools_.empty() ? 0 : 3 * options_.max_objects;
     for (std::size_t i = 0; i < attempts && !IsDone(); ++i) {
       Step(NextPool());
@@ -112,7 +116,7 @@ class Search {
  private:
   struct Kept {
     Case one;
-    std::size_t distance = 0;  // from being admitted
+    std::size_t distance = 0;  // how far the case is from being admitted
     std::vector<Question> questions;
   };
   struct Pool {
@@ -128,7 +132,7 @@ class Search {
            (options_.max_counterexamples == 1 && !found_.empty());
   }
 
-  // Prefers Pods, and the kinds to which some policy has applied.
+  // Picks the kind to vary next. It prefers Pods, and the kinds to which some policy has applied.
   Pool& NextPool() {
     for (;;) {
       const bool prefers_pod = pools_.front().generator.kind().kind == "Pod" && Chance(60);
@@ -166,13 +170,14 @@ class Search {
       if (rival.distance < parent->distance) parent = &rival;
     }
     next.parts = parent->one.parts;
-    // What only another operation has shown is followed up with that operation.
+    // If the parent case was found with a less common operation, often keep that operation.
     if (parent->one.operation != options_.operations[0] && Chance(50))
       next.operation = parent->one.operation;
     if (next.operation == Operation::kUpdate) {
       const bool continues = parent->one.old_object.is_map() && Chance(50);
       next.old_object = continues ? parent->one.old_object : next.object();
-      // A condition on the old object may lie behind one that only a change meets.
+      // Sometimes vary only the old object, because a condition on it may be reached only by an
+      // update that already changes something.
       if (continues && Chance(50)) return VaryOldObject(pool, next);
     }
     do {
@@ -180,7 +185,8 @@ class Search {
                        ? VaryCluster(next.parts, parent->questions)
                        : pool.generator.Vary(next.parts);
     } while (Chance(35));
-    // A limit on the size of a change needs other values on both sides.
+    // Sometimes vary the old object too. Testing a limit on the size of a change needs new values
+    // in both objects.
     if (next.operation == Operation::kUpdate && Chance(20)) return VaryOldObject(pool, next);
     Try(pool, next);
   }
@@ -192,7 +198,7 @@ class Search {
     Try(pool, update);
   }
 
-  // Adds, changes or removes an object that answers one of the questions.
+  // Adds, changes or removes a made-up cluster object that one of the recorded lookups would find.
   Value VaryCluster(const Value& parts, const std::vector<Question>& questions) {
     constexpr std::size_t kMostObjects = 12;
     const Question& question = questions[Below(random_, questions.size())];
@@ -263,7 +269,8 @@ class Search {
 
   void Keep(Pool& pool, const Case& one, const Decision& before, const Decision& after,
             bool is_matched) {
-    // Among objects with the same objections, those that meet more conditions are nearer.
+    // Cases are ranked by their number of objections first, and then by their number of unmet
+    // conditions.
     constexpr std::size_t kPerObjection = 1000;
     const std::size_t objections = before.objections.size() + after.objections.size();
     std::string context = std::string(pool.generator.kind().kind) + (is_matched ? "+" : "-") +
@@ -281,7 +288,8 @@ class Search {
     is_new = features_.insert(base - 1 - unmet).second || is_new;
     Questions questions = trial_.TakeQuestions();
     out_.has_unanswered_lookups = out_.has_unanswered_lookups || questions.has_unanswered;
-    // A count of objects may be far from its limit.
+    // A new number of cluster objects counts as progress, because a policy may count them and its
+    // limit may be far away.
     const std::size_t cluster =
         (100 * doc::Items(one.parts, "cluster").size()) + questions.open.size();
     is_new = features_.insert(~base + cluster).second || is_new;
@@ -292,7 +300,7 @@ class Search {
     pool.cases.push_back({one, distance, std::move(questions.open)});
   }
 
-  // Keeps one case for each way of differing, in the order of importance.
+  // Keeps one case for each type of difference. The keys sort in the order of importance.
   void NoteDifference(const Case& one, const std::vector<Change>& changes, const Decision& before,
                       const Decision& after) {
     std::string key(1, static_cast<char>('a' + static_cast<int>(changes.front())));
@@ -302,7 +310,8 @@ class Search {
       if (!side->objections.empty()) key += side->objections.front().policy_path;
     }
     const auto known = found_.find(key);
-    // A CREATE is easier to read than an UPDATE, and a Pod than its controller.
+    // Prefer the simpler example: a CREATE is easier to read than an UPDATE, and a Pod is easier
+    // than its controller.
     const auto effort = [](const Case& shown) {
       return std::pair(shown.operation != Operation::kCreate,
                        shown.object().StringAt("kind") != "Pod");

@@ -53,9 +53,9 @@ struct Options {
 struct Counterexample {
   match::Operation operation = match::Operation::kCreate;
   doc::Value object;
-  // It is set only for an UPDATE.
+  // The stored object, which is set only for an UPDATE.
   doc::Value old_object;
-  // It is null unless the policies read the Namespace.
+  // The object's Namespace. It is null unless the policies read the Namespace.
   doc::Value namespace_object;
   // The fields in which the requester differs from Options::user_info, or null if there are none.
   doc::Value user_info;
@@ -66,13 +66,13 @@ struct Counterexample {
 };
 
 struct Result {
-  // Those that change the admission come first.
+  // The counterexamples that change the admission outcome come first.
   std::vector<Counterexample> counterexamples;
   // The number of valid objects that were evaluated.
   std::size_t objects = 0;
-  // The number of those objects to which at least one policy applied.
+  // The number of evaluated objects to which at least one policy applied.
   std::size_t matched = 0;
-  // Whether a policy needed data that the search cannot make up, such as an image's metadata.
+  // True if a policy needed data that the search cannot make up, such as an image's metadata.
   bool has_unanswered_lookups = false;
   // The conditions that were not both true and false, for the old policies and then for the new.
   std::vector<Condition> one_sided[2];

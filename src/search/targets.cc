@@ -71,7 +71,7 @@ class TargetFinder {
     out_.gaps.insert(name + " has no schema, so its objects are guesses; pass its CRD with --crd");
   }
 
-  // The kind of a resource that nobody defines.
+  // Guesses the kind of a resource that has no schema, from its plural name.
   std::string GuessKind(std::string plural) const {
     for (const std::string& name : named_) {
       if (engine::GuessPlural(name) == plural) return name;
@@ -131,7 +131,7 @@ class TargetFinder {
   base::Arena& arena_;
   unsigned operations_ = 0;
   std::set<std::string> named_;
-  std::set<std::string> tested_;  // with which expressions compare the kind
+  std::set<std::string> tested_;  // the kind names that expressions compare with
   Targets out_;
 };
 

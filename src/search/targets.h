@@ -20,7 +20,8 @@ struct Targets {
   std::set<std::string> gaps;
 };
 
-// If a rule matches all resources, `reads` shows which kinds its expressions test for.
+// Returns the kinds to search. If a rule matches all resources, `reads` shows which kinds its
+// expressions test for.
 Targets TargetsOf(const Side& before, const Side& after, const Read& reads, const Options& options,
                   base::Arena& arena);
 

@@ -33,7 +33,8 @@ Value PartOf(const Case& one, std::string_view name) {
   return part != nullptr && part->is_map() && part->size() != 0 ? *part : Value();
 }
 
-// ErrorsOf does not look at them.
+// Returns true if each ephemeral container has a valid name and an image. ErrorsOf does not check
+// those containers.
 bool HasWholeEphemeralContainers(const Value& object) {
   const Value* spec = doc::Member(object, "spec");
   return spec == nullptr ||
@@ -42,7 +43,8 @@ bool HasWholeEphemeralContainers(const Value& object) {
          });
 }
 
-// A new Pod may have no ephemeral containers, so their fields are validated as those of others.
+// Copies the ephemeral containers into `containers`, so that their fields are validated. A new Pod
+// is not allowed to have ephemeral containers.
 Case WithEphemeralAsOrdinary(Case one, base::Arena& arena) {
   const Value* spec = doc::Member(one.object(), "spec");
   if (spec == nullptr || doc::Items(*spec, "ephemeralContainers").empty()) return one;
@@ -137,7 +139,8 @@ std::span<const validation::FieldError> Trial::Validate(match::AdmissionRequest 
 
 std::span<const validation::FieldError> Trial::ErrorsOf(const Case& one) {
   scratch_.Reset();
-  // A stored Pod may have ephemeral containers, though no new one may.
+  // A stored Pod may have ephemeral containers, but a new Pod may not. Remove them, because the
+  // object is validated as a CREATE.
   Case fresh = one;
   if (one.operation != Operation::kCreate) {
     fresh.parts =
@@ -182,8 +185,9 @@ Decision Trial::Decide(const Case& one, std::size_t side, ConditionLog* log, boo
   options.providers = &providers;
   options.observer = log;
   engine::Answer answer = engine::Evaluate(snapshot, request, options, scratch_);
-  // The API server completes what any policy has added, such as a sidecar. The engine does so only
-  // after CEL policies. A token that a policy has removed must stay visible as its effect.
+  // Run the API server's mutating plugins on what policies have added, such as a sidecar. The
+  // engine does so only after CEL policies. Skip this if a policy has removed the service account
+  // token, because the plugins would add it again and hide that effect.
   if (answer.mutated && HasToken(answer.object) == HasToken(request.object)) {
     match::AdmissionRequest changed = request;
     changed.object = answer.object;
@@ -192,7 +196,8 @@ Decision Trial::Decide(const Case& one, std::size_t side, ConditionLog* log, boo
             changed, {providers.params, snapshot.complete, server.service_accounts}, scratch_)
             .object;
   }
-  // Offline, only classic rules leave out a generated object that exists.
+  // Drop generated objects that already exist in the cluster. Offline, the engine does that only
+  // for classic rules.
   std::vector<policy::ProducedObject> produced(answer.produced.begin(), answer.produced.end());
   std::erase_if(produced, [&](const policy::ProducedObject& made) {
     return made.kind == policy::ProducedObject::Kind::kGenerated &&
@@ -205,8 +210,8 @@ Decision Trial::Decide(const Case& one, std::size_t side, ConditionLog* log, boo
                  return row.outcome != policy::Outcome::kSkip;
                });
   if (one.operation == Operation::kUpdate && !answer.allowed) {
-    // A report does not tolerate an existing violation if the update changes nothing, but a webhook
-    // does.
+    // Evaluate again as a webhook would. If the update changes nothing, a webhook tolerates an
+    // existing violation, but a report does not.
     options.purpose = policy::Purpose::kAdmission;
     options.observer = nullptr;
     if (engine::Evaluate(snapshot, request, options, scratch_).allowed)
@@ -282,7 +287,8 @@ void Trial::ShrinkAt(Case& one, bool in_old, doc::Path& path,
     Case smaller = one;
     Value& root = in_old ? smaller.old_object : smaller.parts;
     root = doc::RemoveAt(arena_, root, path).value_or(root);
-    // What both objects of an update have usually has to go from both.
+    // Remove the field from the old object too. Otherwise the update would gain a change that it
+    // did not have.
     if (!in_old && one.old_object.is_map() && path.front().key == "object" && !is_needed) {
       smaller.old_object = doc::RemoveAt(arena_, one.old_object, doc::PathView(path).subspan(1))
                                .value_or(one.old_object);
@@ -310,7 +316,8 @@ Case Trial::Shrink(Case one, std::size_t number) {
     ShrinkAt(one, false, path, keeps);
     if (one.old_object.is_map()) ShrinkAt(one, true, path, keeps);
   }
-  // The counterexamples of one search share a file.
+  // Give the object a unique name, because the counterexamples of one search are written to one
+  // file.
   const Value name = doc::MakeString(arena_, "example-" + std::to_string(number));
   for (const char* field : {"name", "namespace"}) {
     if (std::string_view(field) == "namespace" && PartOf(one, "namespace").is_null()) continue;

@@ -36,15 +36,16 @@ class Trial final : private provider::Namespaces {
   std::span<const validation::FieldError> ErrorsOf(const Case& one);
   // Returns whether the API server would accept the change from the old object to the new one.
   bool IsValidUpdate(const Case& one);
-  // Returns the decision of one side, and sets `is_matched` if a policy applied. `log` may be null.
+  // Returns the decision of the old (`side` 0) or new (1) policies, and sets `is_matched` if a
+  // policy applied. `log` may be null.
   Decision Decide(const Case& one, std::size_t side, ConditionLog* log, bool& is_matched);
   // Returns the lookups that policies have made since the last call.
   Questions TakeQuestions() { return std::exchange(questions_, {}); }
-  // Returns how the decisions of the two sides differ, ignoring random values. Returns no changes
-  // if the case is invalid, or if Options::is_expected accepts the difference.
+  // Returns how the decisions of the old and new policies differ, ignoring random values. Returns
+  // no changes if the case is invalid, or if Options::is_expected accepts the difference.
   std::vector<Change> Confirm(const Case& one, Counterexample* out = nullptr);
-  // Removes each field without which the sides still differ in the same way. If that keeps the
-  // difference too, it names the object "example-NUMBER".
+  // Removes each field without which the old and new policies still differ in the same way. It also
+  // renames the object to "example-NUMBER", if that keeps the difference.
   Case Shrink(Case one, std::size_t number);
 
  private:

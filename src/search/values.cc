@@ -21,7 +21,8 @@ namespace {
 using doc::Value;
 using schema::NodeKind;
 
-// `types` by the last part of their OpenAPI name; `starts` by their kind; `fields` by their name.
+// Small valid example values. `types` and `choices` are keyed by the last part of a type's OpenAPI
+// name, `starts` by kind, and `fields` by field name.
 constexpr std::string_view kExamples = R"(
 types:
   Container: [&container {name: a, image: "app:1"}]
@@ -87,14 +88,16 @@ const Value* FindExample(std::string_view section, std::string_view name) {
   return doc::LookupKeys(kTable, {section, name.substr(name.rfind('.') + 1)});
 }
 
-// The number at the start of a text, and the rest.
+// Splits a text into its leading integer and the rest. Returns false if it does not start with a
+// 32-bit integer.
 bool SplitNumber(std::string_view text, std::int64_t& number, std::string_view& rest) {
   const auto [end, error] = std::from_chars(text.begin(), text.end(), number);
   rest = std::string_view(end, text.end());
   return error == std::errc() && number > INT32_MIN && number < INT32_MAX;
 }
 
-// The first and the last address of a range. A wider range of the other side gives those outside.
+// If the text is a CIDR range, adds its first and last address. Addresses outside it are tried only
+// if the other version of the policies has a wider range.
 void AddAddresses(std::string_view text, std::vector<std::string>& out) {
   const auto range = go::ParseIpPrefix(text);
   if (!range.ok()) return;
@@ -125,7 +128,8 @@ std::vector<std::string> TextsNear(const std::set<std::string>& constants, Rando
       }
     }
   }
-  // Policies take texts apart: `registry/name:tag`, `50%`.
+  // Also combine the texts, because policies split values such as `registry/name:tag` and `50%`
+  // into parts.
   for (std::size_t i = 0, count = out.size(); i < count / 4; ++i) {
     constexpr const char* kJoints[] = {"", "", ":", "/", "/a:"};
     const std::string front = Below(random, 2) == 0 ? "a" : out[Below(random, count)];
@@ -199,7 +203,8 @@ std::vector<Value> ValuesFor(const schema::Schema* schema, std::string_view name
   if (kind == NodeKind::kQuantity) texts.insert(texts.end(), {"0", "1", "1", "100m", "1Gi"});
   if (name == "image") texts.insert(texts.end(), {"app", "app:latest", "example.com/app:1"});
   if (kind == NodeKind::kString || kind == NodeKind::kBytes) {
-    // `*` is a wildcard to classic operators, also where the object supplies it.
+    // Try `*` too, because classic operators treat it as a wildcard even when it comes from the
+    // object.
     texts.insert(texts.end(), {"", "b", "*"});
   }
   for (const std::string& text : texts) {

@@ -44,11 +44,11 @@ bool HasNull(const doc::Value& value);
 // required fields is enough to make it valid.
 std::span<const doc::Value> ExamplesOf(const schema::Schema& schema);
 // Returns objects to start from that pass many common rules, such as the restricted Pod Security
-// Standard. Single changes to a minimal object rarely get that far, and an object that both sides
-// deny hides every other difference.
+// Standard. Single changes to a minimal object rarely get that far, and an object that both the old
+// and new policies deny hides every other difference.
 std::span<const doc::Value> StartsOf(const schema::Kind& kind);
-// Some types need one of several members, as a probe needs a handler. Returns those members, or
-// null for any other type.
+// Returns the members of which a type needs one, such as the handlers of a probe. Returns null for
+// a type without such a choice.
 doc::Value ChoiceOf(const schema::Schema& schema);
 
 // Returns a small value for the field `name`. `variant` chooses among the examples.
