@@ -1,15 +1,15 @@
 #ifndef PORTCULLIS_EDITOR_DESCRIPTIONS_H_
 #define PORTCULLIS_EDITOR_DESCRIPTIONS_H_
 
-// What an editor shows for a field. Pure, thread-safe.
+// Provides the description that an editor shows for a field. Pure and thread-safe.
 
 #include <string_view>
 
 namespace portcullis::editor {
 
-// `path` is the kind and the field names, without list indexes: `ClusterPolicy.spec.rules.name`.
-// Of the entries in descriptions.txt, the longest one with which the path ends wins. Empty if there
-// is none.
+// Returns the description of a field, or an empty string if it has none. `path` is the kind
+// followed by the field names, without list indexes: `ClusterPolicy.spec.rules.name`. The longest
+// entry in descriptions.txt that is a suffix of `path` is used.
 std::string_view DescriptionOf(std::string_view path);
 
 // The content of descriptions.txt.

@@ -26,7 +26,7 @@ std::string ApiVersionOf(const schema::Kind& kind) {
   return std::string(kind.group) + "/" + std::string(kind.version);
 }
 
-// Every version of the native and Kyverno policy kinds, bindings and exceptions.
+// Lists every version of the native and Kyverno policy kinds, bindings and exceptions.
 class PolicyKinds {
  public:
   explicit PolicyKinds(base::Arena& arena) {
@@ -58,8 +58,9 @@ class FileSchemas : SchemaNodes {
  public:
   explicit FileSchemas(base::Arena& arena) : SchemaNodes(arena, /*ignores_case=*/false) {}
 
-  // A file of policies may hold other objects too, such as parameters and RBAC roles. Those are not
-  // checked, but a kind of a policy's API group must be known.
+  // Returns the schema for a file of policies. With `allows_others`, the file may also hold other
+  // objects, such as parameters and RBAC roles. Those are not checked, but an unknown kind in a
+  // policy's API group is an error.
   Value Policies(std::span<const schema::Kind> kinds, bool allows_others) {
     std::map<std::string, std::vector<std::string_view>> by_version;
     std::set<std::string_view> names;
@@ -73,7 +74,8 @@ class FileSchemas : SchemaNodes {
     std::vector<std::string_view> versions;
     for (const auto& [version, served] : by_version) {
       versions.push_back(version);
-      // That group also has the webhook configurations.
+      // Allow other kinds in admissionregistration.k8s.io, which also has the webhook
+      // configurations.
       if (allows_others && version.starts_with(kNativeGroup)) continue;
       const Value kind = Object({{"kind", Object({{"enum", Texts(served)}})}});
       cases.Add(Case({{"apiVersion", Text(version)}}, Object({{"properties", kind}})));
@@ -89,7 +91,8 @@ class FileSchemas : SchemaNodes {
     });
   }
 
-  // Test files are read as Go reads JSON, in any letter case.
+  // Returns the schema for a table of test-file fields. As in Go's JSON decoder, their names may
+  // have any letter case.
   Value Table(std::span<const doc::Field> fields, const std::string& name) const {
     return SchemaNodes(arena(), /*ignores_case=*/true)
         .Node(doc::Field{"", doc::FieldType::kObject, fields}, name);
@@ -114,7 +117,8 @@ class FileSchemas : SchemaNodes {
     doc::MapBuilder out(Object({{"$schema", Text("http://json-schema.org/draft-07/schema#")},
                                 {"title", Text("Portcullis: " + std::string(name))}}));
     for (const doc::MapEntry& entry : body.as_map()) out.Set(entry.key, entry.value);
-    // The body borrows names and defaults from the type table, which ends before the arena does.
+    // Copy the schema through JSON, because the body borrows names and defaults from the type
+    // table, which is destroyed before the arena.
     return *json::Parse(arena().CopyString(json::ToString(out.Build(arena()))), arena());
   }
 
@@ -126,7 +130,8 @@ class FileSchemas : SchemaNodes {
     return Described(allows_others ? any : known, path);
   }
 
-  // `then` applies to the documents with these values.
+  // Returns an `if`/`then` schema that applies `then` to the documents whose fields have these
+  // values.
   Value Case(std::initializer_list<std::pair<std::string_view, Value>> values,
              const Value& then) const {
     doc::MapBuilder properties;
@@ -140,7 +145,8 @@ class FileSchemas : SchemaNodes {
     return Object({{"if", condition}, {"then", then}});
   }
 
-  // A reference to the schema of the kind. Versions and kinds with the same fields share one.
+  // Returns a `$ref` to the kind's schema, and adds that schema to the definitions. Versions and
+  // kinds with the same fields share one definition.
   Value Definition(const schema::Kind& kind) {
     const std::string path = std::string(kind.kind) + ".spec";
     const Value spec = Described(Node(*kind.schema->Child("spec"), path, true), path);
@@ -160,7 +166,8 @@ class FileSchemas : SchemaNodes {
   }
 
   doc::MapBuilder definitions_;
-  std::map<std::string, std::string_view> names_;  // of the definitions, by their text
+  // Maps the JSON text of each definition to its name.
+  std::map<std::string, std::string_view> names_;
 };
 
 bool IsSameName(std::string_view a, std::string_view b) {
@@ -175,7 +182,8 @@ std::vector<std::string> SchemaNames() {
   const PolicyKinds kinds(arena);
   std::set<std::string_view> sorted;
   for (const schema::Kind& kind : kinds.all()) sorted.insert(kind.kind);
-  // The namespaced classic kind has the name of the sort that includes it.
+  // The kind `Policy` gets no schema of its own, because its name collides with the file type
+  // `policy`, which includes it.
   sorted.erase("Policy");
   std::vector<std::string> out(std::begin(kFileSorts), std::end(kFileSorts));
   out.insert(out.end(), sorted.begin(), sorted.end());

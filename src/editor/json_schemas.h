@@ -1,10 +1,11 @@
 #ifndef PORTCULLIS_EDITOR_JSON_SCHEMAS_H_
 #define PORTCULLIS_EDITOR_JSON_SCHEMAS_H_
 
-// JSON Schemas (draft 7) for editors, made from the tables by which the loaders read the same
-// files. They know names, types and fixed values; `check` also compiles the expressions.
+// Generates JSON Schemas (draft 7) for editors, from the same field tables that the loaders use.
+// The schemas cover field names, types and enum values. Unlike `portcullis check`, they cannot find
+// mistakes in expressions.
 //
-// Pure functions, thread-safe.
+// All functions are pure and thread-safe.
 
 #include <span>
 #include <string>
@@ -18,10 +19,11 @@
 
 namespace portcullis::editor {
 
-// The sorts of files (`policy`, `test`, ...), followed by the kinds that `policy` covers.
+// Returns the names of all schemas: first the file types (`policy`, `test`, ...), and then the
+// individual kinds that `policy` covers.
 std::vector<std::string> SchemaNames();
 
-// The letter case of `name` does not matter. The schema lives in `arena`.
+// Returns the schema called `name`, in any letter case. The schema lives in `arena`.
 base::Result<doc::Value> JsonSchema(std::string_view name,
                                     std::span<const project::ConfigKey> config_keys,
                                     base::Arena& arena);

@@ -12,7 +12,8 @@ using doc::Value;
 
 namespace {
 
-// "[uU][iI][dD]": the regular expressions of JSON Schema have no flags.
+// Returns a pattern that matches the field's name in any letter case, such as "[uU][iI][dD]". The
+// regular expressions of JSON Schema have no flag for that.
 std::string AnyCasePattern(const doc::Field& field) {
   std::string out;
   for (const char c : field.name) {
@@ -44,7 +45,7 @@ Value SchemaNodes::ObjectNode(const doc::MapBuilder& properties,
   doc::MapBuilder out = Typed("object", required);
   const Value members = properties.Build(arena());
   if (!required_names.empty()) out.Set("required", Texts(required_names));
-  // An object without a table has a free form.
+  // An object without declared fields may have any fields.
   if (members.size() != 0) {
     out.Set("properties", members);
     out.Set("additionalProperties", Value::Bool(false));
@@ -148,7 +149,8 @@ Value SchemaNodes::Metadata() const {
       {"labels", doc::FieldType::kStringMap},
       {"annotations", doc::FieldType::kStringMap},
   };
-  // Exported objects have the server's fields too.
+  // Allow other fields, because an object exported from a cluster also has the metadata that the
+  // API server sets.
   const Value open = doc::WithEntry(arena(), ObjectNode(kFields, ".metadata", false),
                                     "additionalProperties", Value::Bool(true));
   return Described(open, ".metadata");

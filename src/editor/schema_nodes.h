@@ -1,10 +1,11 @@
 #ifndef PORTCULLIS_EDITOR_SCHEMA_NODES_H_
 #define PORTCULLIS_EDITOR_SCHEMA_NODES_H_
 
-// Turns schema graphs and field tables into nodes of a JSON Schema. Objects are closed, so that a
-// misspelled field is an error, and optional fields may be null, as the loaders allow.
+// Turns schema graphs and field tables into nodes of a JSON Schema. Objects allow no additional
+// properties, so that a misspelled field is an error. Optional fields may be null, as the loaders
+// allow.
 //
-// A `path` is that of DescriptionOf. Values live in the arena. An instance belongs to one thread.
+// Each `path` has the form that DescriptionOf takes. Values live in the arena. Not thread-safe.
 
 #include <span>
 #include <string>
@@ -19,7 +20,7 @@ namespace portcullis::editor {
 
 class SchemaNodes : public policy::kyverno::DocumentLiterals {
  public:
-  // `ignores_case`: the fields of tables may be written in any letter case.
+  // If `ignores_case` is true, the fields of a table may be written in any letter case.
   SchemaNodes(base::Arena& arena, bool ignores_case)
       : DocumentLiterals(arena), ignores_case_(ignores_case) {}
 
@@ -27,7 +28,7 @@ class SchemaNodes : public policy::kyverno::DocumentLiterals {
   doc::Value Node(const doc::Field& field, const std::string& path) const;
   doc::Value Metadata() const;
 
-  // With the description of `path`, if there is one.
+  // Returns `node` with the description of the field at `path` added, if there is one.
   doc::Value Described(const doc::Value& node, std::string_view path) const;
 
  private:

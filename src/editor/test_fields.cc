@@ -21,7 +21,7 @@ constexpr Field kPolicyValues[] = {
 };
 constexpr Field kNamespaceLabels[] = {{"name", kString}, {"labels", kStringMap}};
 constexpr Field kSubresource[] = {{"subresource", kObject}, {"parentResource", kObject}};
-// The first three are those of a whole file, which `values` in a test does not have.
+// The fields of a Values file. The inline `values` of a test has all but the first three.
 constexpr Field kValuesFile[] = {
     {"apiVersion", kString},
     {"kind", kString},

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_EDITOR_TEST_FIELDS_H_
 #define PORTCULLIS_EDITOR_TEST_FIELDS_H_
 
-// The fields of Test, Values and UserInfo files. src/testfile decodes them without a table, and
-// tests/cli/editor_schemas_test.py keeps the two in step.
+// Lists the fields of Test, Values and UserInfo files for the editor schemas. src/testfile decodes
+// these files without the tables, so tests/cli/editor_schemas_test.py checks that both agree.
 
 #include <span>
 

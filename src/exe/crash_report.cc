@@ -16,7 +16,7 @@
 #include "policy/common/evaluation_watch.h"
 #include "policy/common/family.h"
 
-// The handler may interrupt anything, so nothing that it calls may allocate or take a lock.
+// The signal handler may interrupt any code, so nothing that it calls may allocate or take a lock.
 
 namespace portcullis::exe {
 namespace {
@@ -34,8 +34,9 @@ std::string_view running_commit;
 LoadedImage running_image;
 std::atomic<int> first_signal = 0;
 
-// One write, so that the lines of other threads cannot split it. Names come from users, so their
-// length and their characters are limited.
+// Writes a line to standard error with a single write(), so that other threads' output cannot split
+// it. The pieces may be names from users, so they are truncated and unprintable characters are
+// replaced.
 void WriteLine(std::initializer_list<std::string_view> pieces) {
   constexpr std::size_t kLongestName = 253;
   std::array<char, 1024> line{};
@@ -68,7 +69,7 @@ _Unwind_Reason_Code WriteFrame(_Unwind_Context* frame, void* frames_left) {
   int was_interrupted = 0;
   const std::uintptr_t address = _Unwind_GetIPInfo(frame, &was_interrupted);
   if (address == 0) return _URC_END_OF_STACK;
-  // A return address may already belong to the next function.
+  // Subtract one from a return address, because it may already belong to the next function.
   WriteAddress("frame", address - running_image.load_address - (was_interrupted != 0 ? 0 : 1));
   return --*static_cast<int*>(frames_left) > 0 ? _URC_NO_REASON : _URC_END_OF_STACK;
 }
@@ -85,7 +86,8 @@ void UnblockSignal(int number) {
   std::signal(number, SIG_DFL);
   UnblockSignal(number);
   std::raise(number);
-  // Linux drops that signal for process 1. A container runtime would report this status.
+  // Linux ignores the raised signal in process 1. Exit with the status that a container runtime
+  // would report for the signal.
   constexpr int kKilledBySignal = 128;
   ::_exit(kKilledBySignal + number);
 }
@@ -124,7 +126,7 @@ void ReportCrashes(const char* version, const char* commit) {
   action.sa_flags = SA_ONSTACK;
   sigfillset(&action.sa_mask);
   for (const FatalSignal& fatal : kFatalSignals) {
-    // A sanitizer has installed a handler that tells more.
+    // Keep any existing handler. It belongs to a sanitizer, whose report is more detailed.
     struct sigaction before{};
     ::sigaction(fatal.number, nullptr, &before);
     if (before.sa_handler == SIG_DFL) ::sigaction(fatal.number, &action, nullptr);

@@ -7,8 +7,8 @@
 
 namespace portcullis::exe {
 
-// Call it once, from main(). The texts must live as long as the process. To report a stack
-// overflow, the program must run inside RunWithLargeStacks.
+// Installs the handlers for fatal signals. Call it once, from main(). The strings must live as long
+// as the process. A stack overflow is reported only if the program runs inside RunWithLargeStacks.
 void ReportCrashes(const char* version, const char* commit);
 
 }  // namespace portcullis::exe

@@ -26,7 +26,8 @@ LoadedImage FindLoadedImage() {
 
 namespace {
 
-// The bytes of the build ID, or nothing if this segment of notes does not have it.
+// Returns the bytes of the build ID in an ELF note segment, or an empty view if the segment has
+// none.
 std::string_view BuildIdAmong(std::string_view notes) {
   const auto padded = [](std::size_t size) { return (size + 3) / 4 * 4; };
   ElfW(Nhdr) header{};
@@ -52,7 +53,7 @@ int ReadFirstImage(dl_phdr_info* info, std::size_t /*size*/, void* out) {
     for (std::size_t i = 0; i < id.size() && i < image.build_id.size() / 2; ++i)
       std::snprintf(&image.build_id[2 * i], 3, "%02x", static_cast<unsigned char>(id[i]));
   }
-  return 1;  // the executable comes before its libraries
+  return 1;  // stop here: the first image is the executable
 }
 
 }  // namespace

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_EXE_LOADED_IMAGE_H_
 #define PORTCULLIS_EXE_LOADED_IMAGE_H_
 
-// What is needed to find an address of the running executable in its symbol file.
+// Holds the load address and build ID, which are needed to look up an address of the running
+// executable in its symbol file.
 
 #include <array>
 #include <cstdint>

@@ -34,8 +34,9 @@ class LargeStack {
   pthread_attr_t attributes_{};
 };
 
-// The alternate stack of the thread that creates it. As a local variable it lies at the start of
-// the ordinary stack, far from an overflow, and takes no memory until a signal arrives.
+// Installs an alternate signal stack for the thread that creates this object. As a local variable
+// it lies at the start of the ordinary stack, far from an overflow, and takes no memory until a
+// signal arrives.
 class SignalStack {
  public:
   SignalStack() {
@@ -78,7 +79,8 @@ void* RunWithSignalStack(void* owned) {
 
 }  // namespace
 
-// Every thread starts here, also those of libraries. A sanitizer replaces pthread_create itself.
+// Intercepts pthread_create, so that all threads get large stacks, including those of libraries.
+// Sanitized builds skip this, because a sanitizer replaces pthread_create itself.
 #if defined(PORTCULLIS_STATIC)
 extern "C" ThreadCreator __real_pthread_create;
 extern "C" int __wrap_pthread_create(pthread_t* thread, const pthread_attr_t* attributes,

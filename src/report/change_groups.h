@@ -2,7 +2,8 @@
 #define PORTCULLIS_REPORT_CHANGE_GROUPS_H_
 
 // Groups many mutated, generated and deleted objects by policy, for the text format. Each group
-// shows one example, and names the first few objects. A group of deletions names all. One thread.
+// shows one example, and names the first few objects. A group of deletions names all its objects.
+// Not thread-safe.
 
 #include <cstddef>
 #include <functional>
@@ -18,12 +19,13 @@ class ChangeGroups {
  public:
   struct Item {
     std::string policy;
-    std::string action;  // "mutated", "would delete"
+    std::string action;  // such as "mutated" or "would delete"
     std::string place;   // the file and the name of the object
     bool is_deletion = false;
   };
 
-  // `example` gives the lines that show the change. It is called only for the first of a group.
+  // Adds an object to its group. `example` returns the lines that show the change, and is called
+  // only for the first object of a group.
   void Add(const Item& item, const std::function<std::string()>& example);
   std::string Text(const Style& style) const;
 
@@ -34,7 +36,7 @@ class ChangeGroups {
     std::size_t unnamed = 0;
   };
 
-  std::map<std::pair<std::string, std::string>, Group> groups_;  // by policy and action
+  std::map<std::pair<std::string, std::string>, Group> groups_;  // keyed by policy and action
 };
 
 }  // namespace portcullis::report

@@ -59,7 +59,8 @@ void WriteCheckFindings(std::span<const Diagnostic> diagnostics, std::string cou
   summary.line = std::move(counts);
   for (const Diagnostic& diagnostic : diagnostics) {
     const base::Error& error = diagnostic.error;
-    // There is no line to annotate, as when a file is missing.
+    // An error without a line, such as a missing file, cannot be annotated, so it stays a plain
+    // diagnostic.
     if (error.span.file.empty() || error.span.line == 0) {
       writer.Add(diagnostic);
       continue;

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_REPORT_CHECK_FINDINGS_H_
 #define PORTCULLIS_REPORT_CHECK_FINDINGS_H_
 
-// The errors and warnings of `check` as findings, for the formats that annotate files. Each error
-// code is a rule, such as `check/unknown-field`.
+// Turns the errors and warnings of `portcullis check` into findings, for the output formats that
+// annotate files. Each error code becomes a rule, such as `check/unknown-field`.
 
 #include <span>
 #include <string>
@@ -11,10 +11,12 @@
 
 namespace portcullis::report {
 
-// Such a finding is about a place in a file, and has no resource.
+// Returns true for a finding of `portcullis check`. It is about a place in a file, and has no
+// resource.
 bool IsCheckFinding(const Result& result);
 
-// Writes a whole report. `counts` is the last line of formats that have one.
+// Writes a whole report of the diagnostics. `counts` is the summary line, for the formats that end
+// with one.
 void WriteCheckFindings(std::span<const Diagnostic> diagnostics, std::string counts,
                         Writer& writer);
 

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_REPORT_CREATED_KIND_H_
 #define PORTCULLIS_REPORT_CREATED_KIND_H_
 
-// Marks the results of a workload that are about the Pod or the Job that its controller would
-// create (docs/workloads.md). Pure.
+// Defines the property that marks a workload's results about the Pod or Job that its controller
+// would create (docs/workloads.md).
 
 #include <string_view>
 
@@ -12,7 +12,8 @@ namespace portcullis::report {
 
 inline constexpr std::string_view kCreatedKindProperty = "portcullis/created-kind";
 
-// "Pod" or "Job"; empty for a result about the manifest itself.
+// Returns "Pod" or "Job" for a result about an object that a workload would create. Returns an
+// empty string for a result about the manifest itself.
 inline std::string_view CreatedKindOf(const policy::ResultRow& row) {
   for (const auto& [name, text] : row.properties) {
     if (name == kCreatedKindProperty) return text;

@@ -50,7 +50,7 @@ std::string ClosingLines(const Ending& ending) {
     out += out.empty() ? "exit status " + std::to_string(cause.status) + ": " : "also: ";
     out += cause.text;
     const std::size_t more = cause.count - std::min(cause.count, cause.examples.size());
-    // Errors are always shown above, so one line says where to look.
+    // The errors have already been printed in full, so name only the first one here.
     if (cause.name == "errors") {
       if (!cause.examples.empty())
         out += (cause.count == 1 ? ": " : ", first: ") + cause.examples.front();

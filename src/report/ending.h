@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_REPORT_ENDING_H_
 #define PORTCULLIS_REPORT_ENDING_H_
 
-// How a run ended and why. The exit status, the last lines and every format come from this one
-// value (docs/output.md). Plain values; all texts are masked and printable.
+// Describes how a run ended and why. The exit status, the closing lines and every output format are
+// derived from one Ending (docs/output.md). All its texts are printable, and have their secrets
+// masked.
 
 #include <cstddef>
 #include <string>
@@ -15,42 +16,47 @@
 
 namespace portcullis::report {
 
-// One reason why a run does not exit 0.
+// One reason why a run exits with a non-zero status.
 struct Cause {
   int status = 0;
-  std::string name;  // for programs: `errors`, `findings`, a class of unchecked input, ...
+  // A machine-readable name, such as `errors`, `findings` or a class of unchecked input.
+  std::string name;
   std::size_t count = 0;
-  std::string text;                        // "2 warnings, with --strict"
-  std::vector<std::string> examples = {};  // each with its place; there may be more
+  std::string text;                        // such as "2 warnings, with --strict"
+  std::vector<std::string> examples = {};  // some of the occurrences, each with its location
 };
 
 struct Ending {
   std::vector<Cause> causes;  // the first decides the exit status
-  std::string hint;           // how to go on
-  std::size_t errors = 0;     // of inputs and outputs
+  std::string hint;           // advice on what the user can do next
+  std::size_t errors = 0;     // the number of input and output errors
   std::size_t checked_objects = 0;
-  std::size_t unchecked_objects = 0;  // read, but not checked in full
-  std::size_t unchecked_inputs = 0;   // templates, releases and the like, of unknown content
-  // The Pods and controllers of Pods among the checked objects that a policy has evaluated.
+  std::size_t unchecked_objects = 0;  // objects that were read, but not checked in full
+  // Inputs whose content is unknown, such as templates and Helm releases.
+  std::size_t unchecked_inputs = 0;
+  // The number of checked Pods and Pod controllers that a policy has evaluated.
   std::size_t checked_workloads = 0;
 
   int status() const { return causes.empty() ? 0 : causes.front().status; }
-  // Whether the results alone do not show the exit status.
+  // Returns true if the exit status has a cause other than policy findings.
   bool has_other_causes() const;
   bool has_unchecked() const { return unchecked_objects + unchecked_inputs != 0; }
-  // {"exitStatus": 3, "errors": 0, ...} without the causes.
+  // Returns the exit status and the counters with their JSON names, such as "exitStatus" and
+  // "errors".
   std::vector<std::pair<std::string_view, std::size_t>> Counts() const;
 };
 
-// "3 workloads among 12 objects checked, 2 unchecked; 1 input unchecked".
+// Returns a text such as "3 workloads among 12 objects checked, 2 unchecked; 1 input unchecked".
 std::string CoverageText(const Ending& ending);
-// "exit status 3: 1 warning, with --strict; ..." in one line.
+// Returns the exit status and all its causes in one line, such as "exit status 3: 1 warning, with
+// --strict".
 std::string Headline(const Ending& ending);
-// The causes with their examples, and the hint. Empty for exit status 0.
+// Returns lines that list the causes with their examples, followed by the hint. The result is empty
+// for exit status 0.
 std::string ClosingLines(const Ending& ending);
-// The same lines or "exit status 0", and then the coverage.
+// Returns ClosingLines, or "exit status 0" if there is no cause, followed by CoverageText.
 std::string EndingText(const Ending& ending);
-// Borrows from `ending`.
+// Returns the ending as a document for JSON output. It borrows strings from `ending`.
 doc::Value EndingDocument(base::Arena& arena, const Ending& ending);
 
 }  // namespace portcullis::report

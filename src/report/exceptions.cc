@@ -1,4 +1,5 @@
-// `apply --generate-exceptions`: one PolicyException for each failed result.
+// Implements `apply --generate-exceptions`, which writes one PolicyException for each failed
+// result.
 
 #include <cstddef>
 #include <cstdint>
@@ -35,7 +36,8 @@ namespace {
 
 using doc::Value;
 
-// How an exception names a Pod Security check, and where the check's fields are.
+// Maps a Pod Security check to its control name in an exception, and says whether its fields are in
+// the Pod spec or in containers.
 struct ExceptedControl {
   std::string_view check;  // prefix of the check's ID
   std::string_view name;
@@ -60,7 +62,7 @@ constexpr ExceptedControl kExceptedControls[] = {
     {"windowsHostProcess", "HostProcess", true, true},
 };
 
-// The kinds that a Pod controller creates. They need the exception too.
+// Returns the kinds that a Pod controller creates, which need the exception too.
 std::vector<std::string_view> ChildKinds(std::string_view kind) {
   if (kind == "Deployment") return {"ReplicaSet", "Pod"};
   if (kind == "CronJob") return {"Job", "Pod"};
@@ -71,11 +73,12 @@ std::vector<std::string_view> ChildKinds(std::string_view kind) {
   return {};
 }
 
-// The name of an object that has only a `generateName` is that, followed by a star.
+// Returns true if the object has only a `generateName`. Its ResourceId then has that prefix
+// followed by `*`.
 bool HasGeneratedName(const ResourceId& resource) { return resource.name.ends_with('*'); }
 
-// What the names of a controller's children start with. For an object with a generated name, that
-// is also the start of its own name.
+// Returns the prefix of the names of the objects that a controller creates. If the controller has a
+// generated name, the prefix also matches its own name.
 std::string NamePrefixOf(const ResourceId& resource) {
   const std::string whole = HasGeneratedName(resource)
                                 ? resource.name.substr(0, resource.name.size() - 1)
@@ -83,7 +86,8 @@ std::string NamePrefixOf(const ResourceId& resource) {
   return std::string(schema::GeneratedNamePrefix(whole));
 }
 
-// "NAME=IMAGE" of the container that holds a field. Empty if there is none that can be exempt.
+// Returns "NAME=IMAGE" for the container that holds `field`. Returns an empty string if the field
+// is not in a container that can be exempt.
 std::string ContainerAt(std::string_view field, const Value& object) {
   const doc::Path path = doc::ParsePath(field).value_or({});
   for (std::size_t i = 1; i < path.size(); ++i) {
@@ -136,8 +140,8 @@ class ExceptionWriter final : public FileWriter {
       metadata.Add("name", NameFor(result, results.resource, key));
       if (!ns_.empty()) metadata.Add("namespace", std::string_view(ns_));
       if (ttl_ns_ > 0) {
-        // Kyverno's CLI writes a duration. That never ends for an exception that is only a file,
-        // and applying it again does not renew it.
+        // Write an end time, not a duration as Kyverno's CLI does. A duration never ends for an
+        // exception that exists only as a file, and applying the file again does not renew it.
         const std::string ttl = policy::kyverno::TtlLabelAfter(now_ns_, ttl_ns_);
         metadata.Add("labels", Map(policy::kyverno::kTtlLabel, doc::MakeString(arena_, ttl)));
       }
@@ -189,7 +193,7 @@ class ExceptionWriter final : public FileWriter {
   }
   Value ListOf(const Value& item) { return doc::MakeList(arena_, {&item, 1}); }
 
-  // A valid, unique object name.
+  // Returns a valid and unique name for the exception.
   std::string_view NameFor(const Result& result, const ResourceId& resource,
                            const std::string& key) {
     constexpr std::size_t kLongest = 240;

@@ -1,6 +1,6 @@
-// GitLab's Code Quality report: a JSON array with one issue for each finding and for each problem
-// of an input. GitLab compares the fingerprints of two branches to show what a merge request
-// changes, so a fingerprint leaves out the line and must be unique within the report.
+// Writes GitLab's Code Quality report: a JSON array with one issue for each finding and for each
+// problem of an input. GitLab compares the fingerprints of two branches to show what a merge
+// request changes, so a fingerprint leaves out the line and must be unique within the report.
 
 #include <algorithm>
 #include <cstdint>
@@ -18,7 +18,7 @@
 namespace portcullis::report {
 namespace {
 
-// A finding that rejects no object is at most `minor`.
+// Returns GitLab's severity for a finding. A finding that rejects no object is at most `minor`.
 std::string_view GitlabSeverity(const Result& result) {
   constexpr std::string_view kByRank[kRanks] = {"blocker", "critical", "major", "minor", "info",
                                                 "minor",   "minor",    "minor", "minor", "info"};
@@ -44,7 +44,8 @@ class GitlabWriter final : public FileWriter {
 
   void Add(const Diagnostic& diagnostic) override {
     const base::Error& error = diagnostic.error;
-    // An issue needs a file and an open list; standard error shows the others.
+    // Skip an error that has no file, or that comes after the array was closed. Standard error
+    // still shows it.
     if (error.span.file.empty() || is_finished_) return;
     const std::string_view severity = diagnostic.severity == Severity::kError ? "major" : "minor";
     AddIssue({"input", DiagnosticMessage(error), severity, error.span}, error.path);
@@ -52,8 +53,9 @@ class GitlabWriter final : public FileWriter {
 
   bool Escapes() const override { return true; }
   bool Wants(policy::Outcome outcome) const override { return IsFinding(outcome); }
-  // The format has nothing but issues, which may have members of their own, so the last one carries
-  // the ending. People see it as an issue if the findings do not show it.
+  // Closes the report. The format is only a list of issues, so the run's exit status and counts go
+  // into an extra `run` member of the last issue. They also become a visible issue if the findings
+  // alone do not explain them.
   void Finish(const Summary& summary) override {
     const std::optional<Ending>& ending = summary.ending;
     if (ending && (ending->has_other_causes() || ending->has_unchecked())) {
@@ -76,7 +78,8 @@ class GitlabWriter final : public FileWriter {
     base::SourceSpan place;
   };
 
-  // A finding in the output of Kustomize is known by that output, wherever its field comes from.
+  // Writes one issue. For a finding in Kustomize's output, the fingerprint uses the `rendered` name
+  // instead of the file that the field comes from.
   void AddIssue(const Issue& issue, const std::string& identity, const std::string& rendered = {}) {
     constexpr std::size_t kMaxDescription = 4'000;
     constexpr std::size_t kDigits = 32;
@@ -99,7 +102,7 @@ class GitlabWriter final : public FileWriter {
     out.Add("fingerprint", arena_.Join({digest, "-", std::to_string(++counts_[digest])}));
     out.Add("location", location.Build(arena_));
     std::string text = JsonText(out.Build(arena_));
-    text.pop_back();  // it may be the last one
+    text.pop_back();  // Leave the object open, so that Finish can add `run` to the last issue.
     Print((is_first ? "" : "},\n ") + text);
     arena_.Reset();
   }
@@ -107,7 +110,7 @@ class GitlabWriter final : public FileWriter {
   base::Arena arena_;
   RepositoryPaths paths_;
   bool is_finished_ = false;
-  std::map<std::string, std::size_t> counts_;  // of the issues with each digest
+  std::map<std::string, std::size_t> counts_;  // the number of issues with each digest
 };
 
 }  // namespace

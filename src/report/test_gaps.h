@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_REPORT_TEST_GAPS_H_
 #define PORTCULLIS_REPORT_TEST_GAPS_H_
 
-// What `test --gaps` reports, and the texts that its formats share (docs/testing.md). Value types
-// and pure functions. Whoever fills them masks the values of Secrets.
+// Defines what `test --gaps` reports, and the texts that its formats share (docs/testing.md). A gap
+// is a violation from a test that the policy misses when it is moved elsewhere, such as into an
+// init container. The code that fills in these structs must mask the values of Secrets.
 
 #include <cstddef>
 #include <string>
@@ -14,16 +15,16 @@ namespace portcullis::report {
 
 struct TestGap {
   std::string policy;
-  base::SourceSpan place;  // of the policy
+  base::SourceSpan place;  // where the policy is defined
   std::string move;
-  std::string from;  // the failing case: "Pod/web"
+  std::string from;  // the failing test case that was varied, such as "Pod/web"
   std::string message;
   std::string help;
-  // The objects of the request, as JSON. A creation has no old object and no subresource.
+  // The objects of the request, as JSON. A CREATE has no old object and no subresource.
   std::string object;
   std::string old_object;
   std::string subresource;
-  std::string request;  // for people: YAML, and for a subresource a command too
+  std::string request;  // The request in readable form: YAML, and for a subresource also a command.
 };
 
 struct UntriedPolicy {
@@ -33,19 +34,20 @@ struct UntriedPolicy {
 
 struct TestGaps {
   std::vector<TestGap> found;
-  std::size_t tried = 0;  // policies
+  std::size_t tried = 0;  // the number of policies that were tried
   std::vector<UntriedPolicy> not_tried;
-  bool are_failures = false;     // with --strict
-  bool lists_not_tried = false;  // also in the formats for people
+  bool are_failures = false;     // true with --strict, where gaps fail the run
+  bool lists_not_tried = false;  // true if the human-readable formats list `not_tried`
 };
 
-// "policy.yaml:1:1: gap: init-container: the container of ... (policy images)".
+// Returns a line such as "policy.yaml:1:1: gap: init-container: the container of ... (policy
+// images)".
 std::string GapHeadline(const TestGap& gap);
-// The request and the help, as indented lines.
+// Returns the gap's request and help text, as indented lines.
 std::string GapDetails(const TestGap& gap);
-// "images: not tried: the test has no passing case".
+// Returns a line such as "images: not tried: the test has no passing case".
 std::string NotTriedLine(const UntriedPolicy& untried);
-// "2 gaps in 5 policies tried, 1 not tried".
+// Returns a text such as "2 gaps in 5 policies tried, 1 not tried".
 std::string GapsSummary(const TestGaps& gaps);
 
 }  // namespace portcullis::report

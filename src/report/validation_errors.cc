@@ -11,7 +11,7 @@
 namespace portcullis::report {
 namespace {
 
-// In the order of ValidationError.
+// The entries must be in the order of the enum ValidationError.
 constexpr ValidationErrorInfo kValidationErrors[] = {
     {{"reason", "invalid-value"},
      "Invalid value",
@@ -55,7 +55,7 @@ constexpr ValidationErrorInfo kValidationErrors[] = {
      "The rules of the CRD run only once the other errors of the object are fixed."},
 };
 
-// The length of the quoted, bracketed or plain value at the start of the text.
+// Returns the length of the quoted, bracketed or plain value at the start of the text.
 std::size_t QuotedValueLength(std::string_view text) {
   int depth = 0;
   bool is_quoted = false;
@@ -103,7 +103,8 @@ std::string WhatIsWrong(std::string_view message) {
     if (at == std::string::npos) continue;
     const std::size_t value = at + mark.size();
     const std::string_view rest = std::string_view(text).substr(value);
-    // The error of a CRD's rule on a map or list may have no value at all.
+    // An error from a CRD's rule on a map or list may contain no value, so remove only text that
+    // looks like one.
     if (mark != "Invalid value: " || rest.find_first_of("\"{[-0123456789") == 0) {
       const std::size_t length = QuotedValueLength(rest);
       if (length != rest.size() || mark != "Invalid value: ") text.erase(value, length);

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_REPORT_VALIDATION_ERRORS_H_
 #define PORTCULLIS_REPORT_VALIDATION_ERRORS_H_
 
-// The API server's validation reports as one policy. These functions tell its errors apart, for
-// grouping, for SARIF rules and for baselines. Pure.
+// Classifies the errors of the API server's validation, which are all reported under one policy
+// name. Grouping, SARIF rules and baselines need to tell them apart. All functions are pure.
 
 #include <cstdint>
 #include <span>
@@ -31,18 +31,18 @@ enum class ValidationError : std::uint8_t {
 };
 
 struct ValidationErrorInfo {
-  policy::TextPair property;  // `reason`, and the name of the kind of error
+  policy::TextPair property;  // the result property `reason`, with the error's name
   std::string_view title;
   std::string_view help;
 };
 const ValidationErrorInfo& InfoOf(ValidationError error);
 
 bool IsValidationFailure(const policy::ResultRow& row);
-// By the row's `reason` property; kInvalid without one.
+// Returns the type of error that the row's `reason` property names, or kInvalid if it has none.
 ValidationError ValidationErrorOf(const policy::ResultRow& row);
 
-// The message without the offending value and without list positions. It is the same wherever the
-// same mistake is made.
+// Returns the message without the offending value and without list indexes. The result is the same
+// wherever the same mistake is made.
 std::string WhatIsWrong(std::string_view message);
 
 }  // namespace portcullis::report

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_TESTFILE_INTENDED_GAPS_H_
 #define PORTCULLIS_TESTFILE_INTENDED_GAPS_H_
 
-// The moves of `test --gaps`, and the annotation with which a Test accepts their gaps
-// (docs/reference/test-files.md, "Gaps"). Value types.
+// Defines the moves of `test --gaps`, and the annotation with which a Test accepts their gaps
+// (docs/reference/test-files.md, "Gaps"). A move puts a test's violation in another place, such as
+// an init container. A gap is a move that the policy does not catch.
 
 #include <array>
 #include <cstddef>
@@ -34,14 +35,17 @@ inline std::string_view NameOf(Move move) { return kMoveNames[static_cast<std::s
 
 class IntendedGaps {
  public:
-  // Reads the annotation of a Test, such as "debug-container, images/scale".
+  // Reads the Test's `portcullis/intended-gaps` annotation, whose value is a list such as
+  // "debug-container, images/scale".
   IntendedGaps(const doc::Value& test, Problems& problems);
 
-  // `ns` is empty unless the policy is namespaced.
+  // Returns true if the annotation accepts this move's gap in the policy. `ns` is empty unless the
+  // policy is namespaced.
   bool Accepts(std::string_view ns, std::string_view policy, Move move) const;
 
  private:
-  std::vector<std::pair<std::string, Move>> entries_;  // an empty name stands for all policies
+  // Pairs of a policy name and a move. An empty name stands for all policies.
+  std::vector<std::pair<std::string, Move>> entries_;
 };
 
 }  // namespace portcullis::testfile

@@ -22,7 +22,7 @@ std::string IdentityOf(const Value& object) {
          "\n" + (ns.empty() ? "default" : ns) + "\n" + MetadataText(object, "name");
 }
 
-// "ConfigMap shop/settings".
+// Returns the object's name for messages, such as "ConfigMap shop/settings".
 std::string TitleOf(const Value& object) {
   const std::string ns = MetadataText(object, "namespace");
   return std::string(object.StringAt("kind")) + " " + ns + (ns.empty() ? "" : "/") +

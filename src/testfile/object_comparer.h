@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_TESTFILE_OBJECT_COMPARER_H_
 #define PORTCULLIS_TESTFILE_OBJECT_COMPARER_H_
 
-// Compares the objects that policies mutate and generate with the files that the results of one
-// test name (docs/reference/test-files.md, "Expected objects"). Borrows its input. One thread.
+// Compares the objects that policies mutate and generate with the expected objects in the files
+// that one test names (docs/reference/test-files.md, "Expected objects"). It borrows its input. Not
+// thread-safe.
 
 #include <map>
 #include <set>
@@ -19,8 +20,9 @@ class ObjectComparer {
  public:
   explicit ObjectComparer(const MatchInput& input);
 
-  // Both fail the row if the object differs, and add a note for a difference that Kyverno
-  // overlooks. ComparePatched returns false if the file lacks the object.
+  // These two functions fail the row if the object differs from the expected one, and add a note
+  // for a difference that Kyverno overlooks. ComparePatched returns false if the file lacks the
+  // object.
   bool ComparePatched(const Expectation& expectation, const doc::Value& object, Row& row,
                       base::ErrorList& notes);
   void CompareGenerated(const Expectation& expectation, const doc::Value& object, Row& row,
@@ -31,12 +33,13 @@ class ObjectComparer {
   void ReportMissing(const Expectation& expectation, Rows& out);
 
  private:
-  // Objects by their API version, kind, namespace and name.
+  // Objects, keyed by their API version, kind, namespace and name.
   using Objects = std::multimap<std::string, doc::Value>;
 
   void NoteEmptyItems(const doc::Value& expected, const doc::Value& actual, const std::string& path,
                       base::ErrorList& notes) const;
-  // The texts of the notes for one file. `verb` says what should have happened to its objects.
+  // Returns a message for each object in `file` that is not among `produced`. `verb` is the word
+  // for the message, "produces" or "generates".
   std::vector<std::string> MissingFrom(const Objects& produced, const std::string& file,
                                        const std::string& verb);
 
@@ -44,7 +47,7 @@ class ObjectComparer {
   Objects patched_;
   Objects generated_;
   std::set<std::string> failed_;        // objects whose difference a failed row already shows
-  std::set<std::string> judged_files_;  // that ReportMissing need not read
+  std::set<std::string> judged_files_;  // files that ReportMissing need not read
 };
 
 }  // namespace portcullis::testfile
