@@ -91,7 +91,7 @@ FORBIDDEN = POD | {
 
 
 def from_library(library: pathlib.Path, patterns: tuple[str, ...]) -> list[Object]:
-    """The baseline standard is enforced, and the others stay as the library has them."""
+    """Load the matching policies of the library. Those of the baseline standard are set to Enforce."""
     found = []
     for folder in sorted(folder for pattern in patterns for folder in library.glob(pattern) if folder.is_dir()):
         for policy in yaml.safe_load_all((folder / f"{folder.name}.yaml").read_text()):
@@ -131,7 +131,7 @@ def cpu_seconds(cluster: Any, name: str) -> float:
 
 
 def measure(cluster: Any, engine: str, policies: list[Object], pod: Object) -> list[list[float]]:
-    """For each of three batches: the calls, and the milliseconds of the API server's and the engine's CPU."""
+    """Return, for each of three batches, the webhook calls and the API server's and engine's CPU ms per request."""
 
     def is_admitted(o: Object) -> bool:
         return bool(cluster.create(o, "?dryRun=All").code == 201)
@@ -146,7 +146,7 @@ def measure(cluster: Any, engine: str, policies: list[Object], pod: Object) -> l
     for policy in policies:
         cluster.wait(policy["metadata"]["name"], creates(policy), 60)
     cluster.wait("enforcement", lambda: is_any_in_force() == bool(policies))
-    time.sleep(8)  # for the last policies, their status and their type checks
+    time.sleep(8)  # Wait for the last policies, their status and their type checks.
     batches = []
     for _ in range(4):
         first_call, before = calls(cluster), [cpu_seconds(cluster, name) for name in ("apiserver", engine)]

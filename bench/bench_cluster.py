@@ -16,7 +16,7 @@ from collections.abc import Callable
 from typing import Any
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "tests/e2e"))
-# Test code, which has no type annotations.
+# These modules are test code without type annotations, so they are imported dynamically.
 installation, objects, bounded = (
     importlib.import_module(name) for name in ("framework.installation", "framework.objects", "admission.cases.bounded")
 )

@@ -19,7 +19,7 @@ from collections.abc import Iterator
 from typing import Any
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "tests/e2e"))
-# Test code, which has no type annotations.
+# These modules are test code without type annotations, so they are imported dynamically.
 common, objects = (importlib.import_module(name) for name in ("controllers.cases.common", "framework.objects"))
 
 
@@ -35,7 +35,7 @@ def start(site: Any, controllers: str = common.ALL) -> Any:
 
 
 def wait_for_silence(replica: Any) -> None:
-    """Polls on one connection, since a TLS handshake costs the server as much as ten writes."""
+    """Wait until the controllers are idle. It reuses one connection, as a TLS handshake costs as much as ten writes."""
     last = None
     with contextlib.closing(
         http.client.HTTPSConnection("127.0.0.1", replica.port, context=replica.trust())
@@ -54,7 +54,7 @@ def wait_for_silence(replica: Any) -> None:
 
 
 def api_writes(site: Any) -> collections.Counter[str]:
-    """By resource, from all clients, as the API server counts them."""
+    """Return the writes of all clients to each resource, as the API server counts them."""
     counts: collections.Counter[str] = collections.Counter()
     pattern = (
         r'^apiserver_request_total{.*dry_run="".*,resource="(\w+)".*verb="(?:POST|PUT|PATCH|APPLY|DELETE)".*} (\d+)'

@@ -19,7 +19,7 @@ HOUR = 3600
 
 
 def classic_policies(library: pathlib.Path) -> list[pathlib.Path]:
-    """A policy of the library has the name of its directory. The others belong to tests."""
+    """Return the library's classic policies. Each is named after its directory, and other files belong to tests."""
     return [
         p
         for p in sorted(library.rglob("*.yaml"))

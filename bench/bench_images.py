@@ -28,7 +28,7 @@ def report(name: str, runs: list[dict[str, float]]) -> None:
 def measure(command: list[Any], front: Front, cosign: Cosign) -> dict[str, float]:
     front.requests.clear()
     peak = front.registry.directory / "peak"
-    # Through `time`, because a child's peak memory starts at its parent's.
+    # Run the command through `time`, because a child's peak memory starts at its parent's.
     process = subprocess.Popen(
         ["time", "-f%M", "-o", peak, *command],
         env=cosign.environment,

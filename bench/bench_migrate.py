@@ -13,7 +13,7 @@ import sys
 from typing import Any
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "tests/e2e"))
-# Test code, which has no type annotations.
+# These modules are test code without type annotations, so they are imported dynamically.
 stage, kyverno, objects = (
     importlib.import_module(name) for name in ("stage", "framework.plans.kyverno", "framework.objects")
 )
@@ -22,7 +22,7 @@ Document = dict[str, Any]
 
 
 def make_policy(number: int) -> tuple[Document, Document | None]:
-    """A policy that every object passes, and the result that reports have for it."""
+    """Return a policy that every object passes, and its result in a report, or None for a mutating policy."""
     name, namespace = f"policy-{number}", f"team-{number % NAMESPACES}"
     match, turn = {"namespaces": [namespace]}, number // NAMESPACES
     if turn % 10 == 9:
@@ -47,7 +47,7 @@ def make_policy(number: int) -> tuple[Document, Document | None]:
 
 
 def fill(site: Any, policies: int, count: int) -> int:
-    """Returns the number of results."""
+    """Create the policies, objects and reports, and return the number of results."""
     site.install(kyverno.Kyverno())
     results: list[list[Document]] = [[] for _ in range(NAMESPACES)]
     for i in range(NAMESPACES):

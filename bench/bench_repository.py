@@ -87,7 +87,7 @@ def generate(root: pathlib.Path, apps: int) -> None:
 
 
 def seconds(command: list[str], root: pathlib.Path) -> float:
-    """The CPU time of a command, with that of the programs that it starts."""
+    """Return the CPU time of a command, including that of the programs that it starts."""
     before = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
     environment = {**os.environ, "PORTCULLIS_CACHE_DIR": f"{root}.cache", "KUBECONFIG": os.devnull}
     subprocess.run(command, cwd=root, env=environment, capture_output=True, check=True)
@@ -95,13 +95,13 @@ def seconds(command: list[str], root: pathlib.Path) -> float:
 
 
 def cpu(words: list[str], runs: list[tuple[str, pathlib.Path]]) -> list[list[float]]:
-    """The times of each round. In a round the runs take turns, so that their ratios hold on a loaded machine."""
+    """Return the CPU times of each round. The runs alternate, so that their ratios hold on a loaded machine."""
     rounds = [[seconds([os.path.abspath(binary), *words], root) for binary, root in runs] for _ in range(ROUNDS + 1)]
     return rounds[1:]  # the first round fills the cache
 
 
 def share_of_tools(binary: str, root: pathlib.Path) -> float:
-    """The time of a warm `apply --render`, divided by that of rendering each chart and overlay once."""
+    """Return the time of a warm `apply --render`, divided by that of rendering each chart and overlay once."""
     ours = [os.path.abspath(binary), *COMMANDS[-1]]
     tools = [["helm", "template", str(chart)] for chart in root.glob("charts/*")]
     tools += [["kubectl", "kustomize", str(overlay)] for overlay in root.glob("apps/*/prod")]

@@ -11,7 +11,7 @@ import sys
 from typing import Any
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "tests/e2e"))
-# Test code, which has no type annotations.
+# These modules are test code without type annotations, so they are imported dynamically.
 stage, operators = (importlib.import_module(name) for name in ("stage", "operators"))
 NAMESPACES = 20
 

@@ -46,7 +46,7 @@ def attested(front: Front, name: str, predicates: dict[Cosign, Json], bundle: bo
 
 
 def attestor_set(count: int, *signers: Cosign) -> Json:
-    """With these settings, Kyverno asks nothing of Sigstore's servers."""
+    """Return an attestor set for these signers, with settings that keep Kyverno from calling Sigstore's servers."""
     return {
         "count": count,
         "entries": [
@@ -57,7 +57,7 @@ def attestor_set(count: int, *signers: Cosign) -> Json:
 
 
 def policy_for(name: str, conditions: Json, attestors: list[Json], bundle: bool) -> Json:
-    """It is about the Pods that have its name."""
+    """Return an image policy that matches only the Pods with the same name as the policy."""
     attestation = {"type": SCAN, "attestors": attestors, "conditions": [conditions]}
     policy = classic_images(type="SigstoreBundle" if bundle else "Cosign", attestations=[attestation])
     policy["spec"]["rules"][0]["match"]["any"][0]["resources"]["names"] = [name]
@@ -76,7 +76,7 @@ def converted(policies: list[Json]) -> list[Json]:
 
 
 def denial(cluster: Cluster, name: str, image: str) -> str:
-    """Empty if the Pod is admitted."""
+    """Return the message with which a Pod is denied, or an empty string if it is admitted."""
     reply = cluster.create(
         thing("Pod", name, "default", spec={"containers": [{"name": "app", "image": image}]}), "?dryRun=All"
     )

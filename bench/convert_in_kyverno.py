@@ -28,14 +28,14 @@ ROWS = {
     for file in judge.TABLE.glob("*.yaml")
     for row in yaml.safe_load(file.read_text())
 }
-# What these notes say either changes no answer, or does not occur in the generated objects.
+# These notes explain no mismatch: their cases change no answer, or do not occur in the generated objects.
 IDLE = ("convert-messages", "convert-wildcard-values", "convert-repeated-items")
-# The summary has words of its own for these rows.
+# The summary of `convert` describes these rows with other words than their own `what`.
 OWN_WORDS = {"list-order": ROWS["convert-order"]["what"]}
 
 
 def converted(case: Json) -> Json | None:
-    """None if a policy is declined."""
+    """Return the case with its policies converted, or None if `convert` declines a policy."""
     definitions = [kinds.widget_definition()] if case.get("theme") == kinds.versions.__name__ else []
     text = "\n---\n".join(map(json.dumps, case["documents"] + definitions))
     done = subprocess.run(
@@ -58,7 +58,7 @@ def is_classic(case: Json, answer: Json) -> bool:
 
 
 def note_for(mismatch: compare.Mismatch, summary: str) -> str:
-    """The row that covers the mismatch and is in the summary: one about the classic engine, or else one about conversions."""
+    """Return the ID of the row in the summary that explains the mismatch, preferring rows about the classic engine."""
     if mismatch.row and OWN_WORDS.get(mismatch.row, ROWS[mismatch.row]["what"]) in summary:
         return mismatch.row
     own = (

@@ -26,9 +26,9 @@ import yaml
 from bench_convert import classic_policies
 
 STEADY = ("--now", "2026-01-01T00:00:00Z", "--no-config")
-# The conditions that spare Kubernetes' controllers. A rewrite that relies on autogen has none.
+# The match conditions that skip requests of Kubernetes' controllers. A rewrite that relies on autogen has none.
 SKIPS = ("not-an-owned-replicaset", "not-winding-down", "not-an-unchanged-job", "not-rescheduling-a-job")
-# What a slip in an edit by hand looks like: a regular expression, and what takes its place.
+# Typical mistakes in a manual edit, each as a regular expression and its replacement.
 SLIPS = [
     (r" == ", " != "), (r" != ", " == "), (r" &&", " ||"), (r" \|\|", " &&"), (r"\.all\(", ".exists("), (r"\.exists\(", ".all("),
     (r" <= ", " < "), (r" < ", " <= "), (r" >= ", " > "), (r" > ", " >= "), (r"\btrue\b", "false"), (r"\bfalse\b", "true"),
@@ -49,7 +49,7 @@ def documents(text: str) -> list[Any]:
 
 
 def expressions(node: Any) -> Iterator[dict[str, str]]:
-    """The maps that have an expression: validations, mutations, variables and match conditions, but not messages."""
+    """Yield the maps that have an `expression`: validations, mutations, variables and match conditions."""
     if isinstance(node, dict) and isinstance(node.get("expression"), str):
         yield node
     for part in node.values() if isinstance(node, dict) else node if isinstance(node, list) else []:
@@ -88,7 +88,7 @@ def length(args: argparse.Namespace, _: pathlib.Path) -> bool:
 
 
 def objects_of_tests(policy: pathlib.Path, with_results: bool = True) -> list[Any]:
-    """Of several with one kind and name, the first."""
+    """Return the objects in the policy's tests. If several have the same kind and name, only the first is kept."""
     objects: dict[tuple[str, str], Any] = {}
     for file in sorted(policy.parent.glob(".*-test/*.yaml")):
         for found in (
@@ -106,7 +106,7 @@ def objects_of_tests(policy: pathlib.Path, with_results: bool = True) -> list[An
 def write_manifests(
     args: argparse.Namespace, policy: pathlib.Path, path: pathlib.Path, with_results: bool = True
 ) -> bool:
-    """The valid objects of the policy's tests."""
+    """Write the valid objects of the policy's tests to `path`, and return whether there are any."""
     objects = {(found["kind"], found["metadata"]["name"]): found for found in objects_of_tests(policy, with_results)}
     path.write_text("\n---\n".join(map(json.dumps, objects.values())))
     rows = json.loads(run(args.portcullis, "validate", path, "-o", "json", "--no-config").stdout or "{}").get(
@@ -120,7 +120,10 @@ def write_manifests(
 
 
 def add_namespaces(path: pathlib.Path) -> None:
-    """In a cluster every object's Namespace exists. Without it, a classic `validate.cel` rule sees an empty one, and a CEL policy has an error."""
+    """Add the objects' Namespaces, which exist in any cluster.
+
+    Without its Namespace, a classic `validate.cel` rule sees an empty one, and a CEL policy has an error.
+    """
     objects = documents(path.read_text())
     names = {found["metadata"].get("namespace") or "default" for found in objects} - {
         found["metadata"]["name"] for found in objects if found["kind"] == "Namespace"
@@ -168,7 +171,7 @@ def changes(args: argparse.Namespace, work: pathlib.Path) -> bool:
 
 
 def manifests(args: argparse.Namespace, work: pathlib.Path) -> bool:
-    """An evaluation error of the original may become a failure."""
+    """Compare each policy with its conversion on its test objects. An error of the original may become a failure."""
     new, objects = work / "new.yaml", work / "objects.yaml"
     counts = {"agree": 0, "differ": 0, "not exercised": 0}
     for policy in classic_policies(args.library):

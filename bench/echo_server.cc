@@ -1,6 +1,6 @@
-// The least a keep-alive HTTPS server can cost: one epoll thread, OpenSSL 3, a fixed answer, and
-// just enough HTTP/1.1 to find the end of a request with Content-Length. A yardstick for
-// measurements only, never a base for the product.
+// A minimal keep-alive HTTPS server, which shows the lowest possible cost of a request. It has one
+// epoll thread, OpenSSL 3, a fixed answer, and just enough HTTP/1.1 to find the end of a request
+// with Content-Length. It is only for measurements, and never a base for the product.
 //
 //   echo_server PORT CERT KEY
 #include <arpa/inet.h>
@@ -35,7 +35,7 @@ std::string Response() {
          std::to_string(kBody.size()) + "\r\n\r\n" + kBody;
 }
 
-// Removes one whole request from `in`; false when it is not complete.
+// Removes one whole request from `in`. Returns false if the request is not complete yet.
 bool TakeRequest(std::string& in) {
   const size_t end = in.find("\r\n\r\n");
   if (end == std::string::npos) return false;

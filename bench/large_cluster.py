@@ -26,8 +26,8 @@ EXCEPTIONS = "exceptionNamespaces={*}"
 
 class Scene(NamedTuple):
     play: Callable[[Site, int], None]
-    values: list[str]  # of the chart
-    full_size: int = 10_000  # namespaces, from which every other count follows
+    values: list[str]  # the Helm chart's values, as KEY=VALUE
+    full_size: int = 10_000  # the number of namespaces, which sets all other counts
 
 
 SCENES = {
@@ -52,7 +52,7 @@ SCENES = {
         Scene(controller_scenes.mutate_existing, ["controllers.mutateExisting.enabled=true"]),
     )
 }
-# They send requests to the API server, which does not know the namespaces of mock storage.
+# These scenes send requests to the API server, which does not know the namespaces in mock storage.
 NEED_REAL_STORAGE = {"rbac", "tenants", "cel_tenants", "edits", "exceptions", "lookups", "journal"}
 
 

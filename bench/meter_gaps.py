@@ -20,7 +20,8 @@ import metered
 import stretched_objects
 from growth_objects import review
 
-growth: Any = importlib.import_module("growth")  # that of tests/growth, and not the one beside this file
+# This is tests/growth/growth.py, not the module of that name beside this file.
+growth: Any = importlib.import_module("growth")
 
 UNITS = 20_000_000
 LONGEST_GAP, LONGEST_STOP = 0.05, 0.1  # seconds
@@ -40,7 +41,7 @@ def judged(name: str, usage: dict[str, Any]) -> bool:
 
 
 def draw(seed: int) -> Any:
-    """Two of three seeds are meeting lists, and the third is a value that grows."""
+    """Return a random case. Two in three seeds give one from meeting_lists, and the third from growing_requests."""
     if seed % 3:
         return meeting_lists.draw(random.Random(seed))
     case = growing_requests.draw(random.Random(seed))

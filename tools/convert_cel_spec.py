@@ -18,7 +18,7 @@ from typing import Any
 PROTOBUF = re.compile(
     r"TestAllTypes|TestRequired|GlobalEnum|cel\.expr\.conformance|google\.protobuf\.?(?!\.|Duration|Timestamp)|\b(Duration|Timestamp)\{"
 )
-# Kubernetes answers otherwise, as recorded in tests/data/cel-kubernetes.
+# Kubernetes gives other results for these cases, as recorded in tests/data/cel-kubernetes.
 UNLIKE_KUBERNETES = {"string_ext/value_errors/indexof_out_of_range", "timestamps/duration_converters/get_milliseconds"}
 
 

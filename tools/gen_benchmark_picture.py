@@ -25,7 +25,7 @@ BAR_HEIGHT = 14
 BAR_PITCH = 18
 COMPARISON_PITCH = 66
 LINE_PITCH = 17
-# The picture brings its own background, because a page's theme need not be that of the system.
+# The picture has its own background, because the page's theme may differ from the system's colour scheme.
 STYLE = """
 text { font: 14px Helvetica, Arial, sans-serif; fill: #1f2328 }
 .title { font-weight: bold }
@@ -59,11 +59,11 @@ class Comparison:
     measure: str
     load: str
     unit: str
-    figures: dict[str, Figure]  # by engine
+    figures: dict[str, Figure]  # keyed by engine
 
 
 def only_match(pattern: str, text: str) -> str:
-    """The text that the pattern captures, which must be the same wherever it matches."""
+    """Return the text that the pattern captures, which must be the same wherever it matches."""
     found = set(re.findall(pattern, text, re.M))
     if len(found) != 1:
         sys.exit(f"{PAGE}: expected one value for `{pattern}`, but found {sorted(found)}")
@@ -110,7 +110,7 @@ def draw_comparison(comparison: Comparison, top: int, scale: float) -> list[str]
 
 
 def describe(comparisons: list[Comparison], version: str) -> str:
-    """What the picture says, for those who do not see it."""
+    """Return the picture's alt text."""
     sentences = [f"Bar chart of Portcullis against Kyverno {version}."]
     for comparison in comparisons:
         figures = " against ".join(figure.text for figure in comparison.figures.values())
@@ -119,7 +119,7 @@ def describe(comparisons: list[Comparison], version: str) -> str:
 
 
 def draw(comparisons: list[Comparison], version: str) -> str:
-    """Each bar starts at zero and is proportional to its figure. Bars of the same unit share their scale."""
+    """Return the SVG. Bars start at zero and are proportional to their figures, with one scale for each unit."""
     shapes = []
     y = MARGIN
     for comparison in comparisons:

@@ -14,7 +14,7 @@ import yaml
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 TABLE = ROOT / "src/differences/table"
 PAGES = ("docs/differences.md", "docs/more-permissive.md", "docs/convert.md")
-# <!-- FORM: FILE... --> starts a list of the rows of these files, and <!-- end --> ends it. Without files it has those of all.
+# <!-- FORM: FILE... --> starts a list of the rows in these files (by default, in all), and <!-- end --> ends it.
 LIST = re.compile(
     r"^(<!-- (rows|permissive rows|permissive failures|common|permissive common)(?:: ([a-z_ ]+))? -->\n).*?(<!-- end -->\n)",
     re.M | re.S,
@@ -51,14 +51,14 @@ def rules_comment(row: Row) -> str:
 
 
 def link(row: Row) -> str:
-    """It has the entry's anchor too, so that links to either page work."""
+    """Return a bullet that links to the row's entry. It repeats the entry's anchor, so links to either page work."""
     is_harmless = "kyverno-fails" in row["directions"] and row.get("level") != "attention"
     mark = " (**check by hand**)" if "undetected" in row and not is_harmless else ""
     return f'- <a id="{row["id"]}"></a>[{row["about"]}](differences.md#{row["id"]}){mark}{rules_comment(row)}\n'
 
 
 def entry(row: Row, level: int) -> str:
-    """The sentences have the same order as in a finding's message, so that each can refer to the one before."""
+    """Return the row's section. Its sentences keep the order of a finding's message, since each may refer back."""
     if "peer" not in row:
         sys.exit(f"the row {row['id']} must say in `peer` what Kyverno does: see src/differences/table/README.md")
     lines = [
@@ -75,7 +75,7 @@ def entry(row: Row, level: int) -> str:
 
 
 def rank(row: Row) -> tuple[int, bool, bool, bool]:
-    """Common rows have their own order. Of the others, what needs attention comes first, and what is harmless last."""
+    """Return a sort key. Common rows have a fixed order. Other rows that need attention come before harmless ones."""
     return (
         row.get("common", 0),
         row.get("level") != "attention",
@@ -85,7 +85,7 @@ def rank(row: Row) -> tuple[int, bool, bool, bool]:
 
 
 def belongs(row: Row, form: str) -> bool:
-    """Each row stands once on each page."""
+    """Return whether the row belongs in a list of this form. Each row appears once on each page."""
     is_permissive = form.startswith("permissive ")
     if is_permissive and "admits-more" not in row["directions"]:
         return False

@@ -30,7 +30,7 @@ def table(columns: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
 
 
 def markdown(text: str) -> str:
-    """Plain text as Markdown. What is between backticks stays, and flags are put between them."""
+    """Convert plain text to Markdown. Text between backticks is kept, and flags are put between backticks."""
     parts = text.split("`")
     for i in range(0, len(parts), 2):
         parts[i] = re.sub(
@@ -72,7 +72,7 @@ def flags() -> str:
         )
         for title, entries in page.groups.items():
             require((name for name, text in entries if not text), f"no description in the help of {page.command}")
-            # Many flags are those of the first command. A long run of them is only named.
+            # Many flags are the same as in the first command. If there are more than four, list only their names.
             known = [
                 entry
                 for entry in entries
@@ -90,7 +90,7 @@ def flags() -> str:
 
 
 def described_values(node: yaml.MappingNode, lines: list[str], prefix: str = "") -> Iterator[tuple[str, str, str]]:
-    """Name, default and description. That is the comment above a key, and the one behind its value."""
+    """Yield each value's name, default and description, which comes from the comments above and behind it."""
     for key, value in node.value:
         above = key.start_mark.line
         while above > 0 and lines[above - 1].lstrip().startswith("#"):
@@ -135,7 +135,7 @@ def chart_values() -> str:
 
 def metrics() -> str:
     code = sources("src")
-    # A name, a type and the help. The helpers that take no type write counters.
+    # Find each metric's name, type and help text. A metric without a type is a counter.
     found = re.findall(
         rf'"((?:portcullis|process)_\w+)",\s*(?:"(counter|gauge|histogram|summary)",\s*)?({STRINGS})', code
     )

@@ -10,7 +10,7 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 NUMBER = r"\d+\.\d+\.\d+"
-# Each file, and a pattern for the text directly before each copy.
+# Maps each file to a pattern for the text directly before its copy of the version.
 COPIES = {
     "deploy/chart/Chart.yaml": r"^(?:version|appVersion): ",
     "deploy/helm-plugin/plugin.yaml": r"^version: ",

@@ -11,7 +11,8 @@ class Page(NamedTuple):
     command: str
     summary: str
     usage: str
-    groups: dict[str, list[tuple[str, str]]]  # by title: each flag, argument or status with its description
+    # Maps each group's title to its flags, arguments or exit statuses, with their descriptions.
+    groups: dict[str, list[tuple[str, str]]]
     examples: list[str]
 
 
@@ -23,7 +24,7 @@ def entries(body: str) -> Iterator[tuple[str, str]]:
 
 
 def pages(binary: list[str], command: str = "") -> Iterator[Page]:
-    """The pages of the commands that have no subcommands, in the order of the help."""
+    """Yield the help page of each command that has no subcommands, in the order of the help."""
     text = subprocess.run(
         [*binary, *command.split(), "--help"],
         env={**os.environ, "COLUMNS": "10000"},

@@ -15,7 +15,7 @@ class Area(NamedTuple):
     directories: list[Directory]
 
 
-# An area may use those before it.
+# Code in an area may use the areas that are listed before it.
 AREAS = [
     Area(
         "Foundations",
@@ -229,7 +229,7 @@ AREA_OF = {directory.name: number for number, area in enumerate(AREAS) for direc
 
 
 def page() -> str:
-    """The text of src/README.md."""
+    """Return the text of src/README.md."""
     text = f"""\
 <!-- Generated from tools/layers.py by `tools/check_layers --write`. Do not edit. -->
 # The source tree

@@ -24,7 +24,7 @@ LIVE_PIPELINES = 4
 
 
 class Load:
-    """`cluster` is a whole cluster with the chart. `front` serves a registry on loopback."""
+    """Generates load on `cluster`, a whole cluster with the chart installed. `front` serves a registry on loopback."""
 
     def __init__(self, cluster: Any, front: Any) -> None:
         self.cluster, self.front = cluster, front
@@ -54,7 +54,7 @@ class Load:
                 self.fail("refused", (one["kind"], answer.message))
 
     def pod(self, name: str, namespace: str, calls_out: bool, **spec: Any) -> Json:
-        """With `calls_out`, its image is verified, and two policies look something up for it."""
+        """Return a Pod. With `calls_out`, its image is verified, and two policies make lookups for it."""
         image = f"example.com/{name}@sha256:{hashlib.sha256(name.encode()).hexdigest()}"
         if calls_out:
             self.seen["signed images"] += 1
@@ -70,7 +70,7 @@ class Load:
         )
 
     def start_pipeline(self) -> list[Json]:
-        """Returns what must be deleted at its end. The first is its Namespace."""
+        """Create a pipeline's objects, and return those that must be deleted at its end, its Namespace first."""
         name = f"ci-{uuid.uuid4().hex[:12]}"
         owned = [thing("Namespace", name), thing("ClusterRoleBinding", name, version=RBAC, **objects.edit_rights(name))]
         content = objects.pipeline_content(name, self.pod(name, name, True, serviceAccountName=name))
@@ -120,7 +120,7 @@ class Load:
             time.sleep(max(0, began + period - time.monotonic()))
 
     def review(self, connection: http.client.HTTPSConnection, number: int) -> None:
-        """A dry run, so that it causes no Event. Each 40th calls out, and each 50th is forbidden."""
+        """Send one review as a dry run, which causes no Event. One in 40 causes lookups, and one in 50 is forbidden."""
         name, is_forbidden = f"p{uuid.uuid4().hex}", number % 50 == 1
         request = {
             "uid": name,

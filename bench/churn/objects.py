@@ -1,4 +1,4 @@
-"""The policies that stay, and the objects of one CI pipeline."""
+"""Builds the permanent policies of the soak test, and the objects of one CI pipeline."""
 
 from collections.abc import Iterator
 from typing import Any
@@ -181,7 +181,7 @@ def edit_rights(name: str) -> Json:
 
 
 def pipeline_content(name: str, pod: Json) -> list[Json]:
-    """What goes with the pipeline's Namespace, or through cleanup and TTL."""
+    """Return a pipeline's objects that are deleted with its Namespace, by a cleanup policy, or by their TTL."""
     pods = {"kinds": ["Pod"]}
     return [
         thing("ServiceAccount", name, name),
@@ -247,7 +247,7 @@ def pipeline_content(name: str, pod: Json) -> list[Json]:
 
 
 def custom_kind(name: str) -> tuple[Json, list[Json], Json]:
-    """A CRD, two policies about its kind, and an object."""
+    """Return a CRD, two policies about its kind, and an object of that kind."""
     kind, group = "K" + name.removeprefix("ci-"), name + ".example.com"
     policies = [
         classic(

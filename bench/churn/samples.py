@@ -38,7 +38,7 @@ def of_replica(pod: Any) -> dict[str, float]:
 def of_cluster(cluster: Any) -> dict[str, float]:
     etcd = http.client.HTTPConnection("127.0.0.1", server.PORTS.etcd, timeout=30)
     with contextlib.closing(etcd):
-        # All keys from "/" to "0".
+        # Select all keys that start with "/": the range from "/" to "0", in base64.
         everything = {"key": "Lw==", "range_end": "MA==", "keys_only": True}
         etcd.request("POST", "/v3/kv/range", json.dumps(everything))
         keys = [base64.b64decode(one["key"]) for one in json.load(etcd.getresponse())["kvs"]]
@@ -57,7 +57,7 @@ def of_cluster(cluster: Any) -> dict[str, float]:
 
 
 def take(cluster: Any) -> dict[str, list[float]]:
-    """Each figure has one value for each replica, or one for the cluster."""
+    """Take one sample. Each figure has one value for each replica, or one for the whole cluster."""
     out: dict[str, list[float]] = {}
     for figures in (*map(of_replica, cluster.replicas()), of_cluster(cluster)):
         for title, value in figures.items():
@@ -66,7 +66,7 @@ def take(cluster: Any) -> dict[str, list[float]]:
 
 
 def plot(rows: list[Json]) -> Iterator[str]:
-    """The lines of an SVG image with one panel for each figure."""
+    """Yield the lines of an SVG image with one panel for each figure."""
     yield '<svg xmlns="http://www.w3.org/2000/svg" width="960" height="800" font-family="sans-serif" font-size="12">'
     yield '<rect width="960" height="800" fill="white"/>'
     seconds = rows[-1]["seconds"] or 1

@@ -1,4 +1,4 @@
-"""Scenes about what every replica needs for admission. `teams` is the number of namespaces."""
+"""Benchmark scenes that measure what every replica needs for admission. `teams` is the number of namespaces."""
 
 import concurrent.futures
 import time

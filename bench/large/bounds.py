@@ -1,11 +1,11 @@
-"""What `--check` allows at a tenth of the full size. It bounds no time, which depends on the machine."""
+"""The limits that `--check` enforces at a tenth of the full size. Time has no limit, as it depends on the machine."""
 
 from collections.abc import Iterator
 
 from .controller_scenes import ROTATION, TAKEOVER
 from .cost import Cost
 
-# With headroom of a fifth or more.
+# The most memory that each scene may use, with headroom of a fifth or more.
 PEAK_MIB = {"rbac": 30, "tenants": 50, "cel_tenants": 37, "lookups": 50, "clones": 38, "together": 63, "pause": 38}
 REQUESTS_PER_NAMESPACE = {
     ("clones", ROTATION): 4,
@@ -14,7 +14,7 @@ REQUESTS_PER_NAMESPACE = {
     ("together", "all watches break"): 1,
     ("together", TAKEOVER): 7,
 }
-OTHER_REQUESTS = 100  # of a step, for the journal and the status of policies
+OTHER_REQUESTS = 100  # allowed in each step, for the journal and policy status
 
 
 def exceeded(scene: str, teams: int, costs: list[Cost]) -> Iterator[str]:

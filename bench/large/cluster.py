@@ -75,14 +75,14 @@ class Cluster:
         self.call("PUT", self.api.obj_path(document), self.get(document) | members)
 
     def refusal(self, document: Json, user: Json | None = None) -> str:
-        """The message with which a dry run fails, or nothing. Any thread."""
+        """Return the message with which a dry run is denied, or an empty string. Any thread may call this."""
         status, _, answer = server.Api().req(
             "POST", self.api.obj_path(document, False) + "?dryRun=All", document, user=user
         )
         return "" if status < 300 else " ".join(answer["message"].split())
 
     def as_stored(self, prototype: Json, awaits_status: bool = False) -> Json:
-        """With the API server's defaults and managedFields."""
+        """Return the object as the API server stores it, with its defaults and managedFields."""
         path, call = (self.api.obj_path(prototype), functools.partial(self.call, is_real=True))
         call("POST", self.api.obj_path(prototype, False) + "?fieldManager=helm", prototype)
         if "status" in prototype:

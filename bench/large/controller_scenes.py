@@ -1,4 +1,4 @@
-"""Scenes about what the leader needs for its controllers. `teams` is the number of namespaces."""
+"""Benchmark scenes that measure what the leader needs for its controllers. `teams` is the number of namespaces."""
 
 import concurrent.futures
 import time
@@ -143,7 +143,7 @@ def pause(site: Site, teams: int) -> None:
         wait(lambda: site.replicas[0].metric("controller_paused") == [is_paused], "the switch")
 
     def add_crd(number: int) -> Json:
-        """Returns an object whose result waits for its report."""
+        """Add a CRD, which reloads the policies. Return a new object whose report waits for the pause to end."""
         log, loaded = site.replicas[0].log, "policies are in force"
         before = log.read_text().count(loaded)
         site.create(stage.definition(f"g{number}.example.com", "Thing", "things"))

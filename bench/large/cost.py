@@ -1,11 +1,11 @@
-"""What a step of a scene has cost."""
+"""Measures the memory, CPU time and API requests of one step in a benchmark scene."""
 
 import collections
 import dataclasses
 import os
 import pathlib
 
-LIMIT_MIB = 256  # from which the replicas derive their budgets; nothing enforces it
+LIMIT_MIB = 256  # The replicas derive their budgets from this memory limit. Nothing enforces it.
 
 
 def cpu_seconds(pid: int) -> float:
@@ -23,7 +23,7 @@ def reset_peak(pid: int) -> None:
 
 @dataclasses.dataclass
 class Cost:
-    """Memory and CPU are those of the newest replica; requests are those of all."""
+    """The cost of one step. Memory and CPU time are measured on the newest replica, and requests on all replicas."""
 
     step: str
     peak_mib: int = 0
@@ -32,7 +32,7 @@ class Cost:
     api_server_cpu: float = 0
     requests: collections.Counter[str] = dataclasses.field(default_factory=collections.Counter)
     bytes: collections.Counter[str] = dataclasses.field(default_factory=collections.Counter)
-    refused: int = 0  # valid requests
+    refused: int = 0  # the number of valid requests that were refused
     note: str = ""
 
     def __str__(self) -> str:

@@ -14,7 +14,7 @@ from .harness import PROJECT, SceneError, operators, parity, server, stage
 from .objects import RBAC, Json, namespace, thing, workload
 
 CHART = PROJECT / "deploy/chart"
-PORT = 9443  # of the replica that the API server calls
+PORT = 9443  # the port of the replica that the API server calls
 
 
 def read_crds(directory: pathlib.Path) -> list[Json]:
@@ -40,7 +40,7 @@ class Replica:
             return response.status, response.read().decode()
 
     def metric(self, name: str) -> list[float]:
-        """The values of all its series."""
+        """Return the values of all series of the metric."""
         series = rf"^portcullis_{name}(?:{{.*}})? (\S+)"
         return [float(value) for value in re.findall(series, self.get("/metrics")[1], re.M)]
 
@@ -53,7 +53,7 @@ class Replica:
 
 
 class Portcullis:
-    """Runs with the arguments of the chart's container. `values` are for `helm --set`."""
+    """Runs Portcullis with the arguments of the chart's container. `values` are passed to `helm --set`."""
 
     readiness = "/readyz"
 
@@ -88,7 +88,7 @@ class Portcullis:
 
     @staticmethod
     def install(cluster: Cluster, rendered: list[Json]) -> None:
-        """The accounts become cluster-admin, because nothing aggregates roles here."""
+        """Create the chart's objects. Its service accounts get cluster-admin, because nothing aggregates roles here."""
         cluster.create(
             namespace("portcullis"),
             *(one for one in rendered if one["kind"] not in ("Service", "Deployment")),
@@ -112,7 +112,7 @@ class Portcullis:
 
 
 class Kyverno:
-    """Calls the API server directly, so it needs real storage, and its requests are not counted."""
+    """Runs Kyverno. It calls the API server directly, so it needs real storage, and its requests are not counted."""
 
     readiness = "/health/readiness"
 

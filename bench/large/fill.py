@@ -7,7 +7,7 @@ from .harness import wait
 from .objects import Json, uid_of_copies
 from .site import Site
 
-# With their number in each namespace.
+# Each workload, and how many copies of it each namespace gets.
 WORKLOADS = ((objects.pod(), 15), (objects.workload("Deployment"), 2), (objects.workload("ReplicaSet"), 4))
 
 
@@ -22,7 +22,7 @@ def fill_workloads(site: Site, teams: int) -> None:
 
 
 def fill_reported_workloads(site: Site, teams: int) -> None:
-    """With the reports that the installed policies give them, as if the first scan were over."""
+    """Create the workloads together with their policy reports, as if the first scan were over."""
     stored = [site.as_stored(prototype) for prototype, _ in WORKLOADS]
     samples = site.create(*(prototype for prototype, _ in WORKLOADS))
     site.start()
@@ -47,7 +47,7 @@ def delete_with_report(site: Site, stored: Json) -> None:
 
 
 def fill_policies(site: Site, prototype: Json, teams: int) -> None:
-    """One in each namespace, with the status that the engine gives it."""
+    """Create a copy of the policy in each namespace, with the status that the engine gives it."""
     site.start()
     site.settle()
     stored = site.as_stored(prototype, awaits_status=True)

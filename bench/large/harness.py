@@ -1,4 +1,4 @@
-"""What the scenes borrow from the end-to-end tests, whose code has no type annotations."""
+"""Imports the helpers that the scenes borrow from the end-to-end tests, whose code has no type annotations."""
 
 import contextlib
 import http.client

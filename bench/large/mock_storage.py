@@ -22,7 +22,7 @@ PATH = re.compile(r"/(?:api|apis/[^/]+)/[^/]+(?:/namespaces/([^/]+))?/([^/]+)(?:
 @dataclasses.dataclass(slots=True)
 class Entry:
     labels: dict[str, str]
-    text: Callable[[bool], bytes]  # True: only the metadata
+    text: Callable[[bool], bytes]  # returns the JSON, or only its metadata if given True
 
     @staticmethod
     def of(document: Json) -> "Entry":
@@ -55,7 +55,7 @@ class Request:
 
 
 class Collection:
-    """One resource in memory. It has no admission, defaults, conflicts or snapshots, and one term in a selector."""
+    """Stores one resource in memory, without admission, defaults, conflicts or snapshots. Selectors have one term."""
 
     versions = itertools.count(10_000_000)
 

@@ -47,7 +47,7 @@ def thing(
 
 
 def released(version: str, kind: str, name: str = APP, **members: Any) -> Json:
-    """With the labels and annotations of a chart that `helm create` has made."""
+    """Return an object with the labels and annotations of a chart that `helm create` has made."""
     return thing(version, kind, name, metadata={"labels": LABELS, "annotations": RELEASE}, **members)
 
 

@@ -1,4 +1,4 @@
-"""The policies of the scenes. Namespaced ones are prototypes, as in objects.py."""
+"""Builds the policies for the benchmark's scenes. Namespaced policies are templates, as in objects.py."""
 
 import os
 import pathlib
@@ -31,7 +31,7 @@ def label_policy(*kinds: str) -> Json:
 
 
 def registry_policy() -> Json:
-    """A small ClusterPolicy, of which each team gets a copy."""
+    """Return a small ClusterPolicy, of which each team gets a copy."""
     check = {"message": "Do not use this registry.", "pattern": {"spec": {"containers": [{"image": f"!r{TEAM}/*"}]}}}
     return cluster_policy("registry-" + TEAM, rule("registry", "Pod", validate=check))
 
@@ -55,7 +55,7 @@ def config_for_labelled_pods() -> Json:
 
 
 def tenant_policy() -> Json:
-    """Stands in for a PodSecurityPolicy: one rule sets the tenant's user, and one checks it."""
+    """Return a Policy that replaces a PodSecurityPolicy: one rule sets the tenant's user, and one checks it."""
     ids = {field: int("1" + TEAM) for field in ("runAsUser", "runAsGroup", "fsGroup")}
     container = {
         "=(securityContext)": {
@@ -96,7 +96,7 @@ def tenant_policy() -> Json:
 
 
 def tenant_validation() -> Json:
-    """Both expressions name the tenant, so no two policies could share a compiled one."""
+    """Return a CEL policy whose expressions name the tenant, so that policies cannot share compiled expressions."""
     user = f"object.spec.?securityContext.?runAsUser.orValue(1{TEAM}) == 1{TEAM}"
     images = f"object.spec.containers.all(c, c.image.startsWith('registry.example.com/{NAMESPACE}/'))"
     return thing(
@@ -179,7 +179,7 @@ def namespace_defaults() -> list[Json]:
 
 
 def library(*folders: str) -> list[Json]:
-    """Policies of Kyverno's library, by patterns for their folders."""
+    """Load the policies of Kyverno's library whose directories match the glob patterns."""
     found = sorted(folder for pattern in folders for folder in (CORPUS / "kyverno-policies").glob(pattern))
     require(found, f"{CORPUS} lacks the policy library: run ./dev suites")
     return [yaml.safe_load((folder / f"{folder.name}.yaml").read_text()) for folder in found]
@@ -196,7 +196,7 @@ def role_policy(role: str) -> Json:
 
 
 def cleanup_policy() -> Json:
-    """It has no selector, so it reads every Pod."""
+    """Return a cleanup policy without a selector, which therefore reads every Pod."""
     has_failed = {"key": "{{ target.status.phase }}", "operator": "Equals", "value": "Failed"}
     spec = {
         "schedule": "* * * * *",
@@ -217,7 +217,7 @@ def label_existing() -> Json:
 
 
 def note_requester() -> Json:
-    """The journal has to keep the requester of each object that this generates."""
+    """Return a generate policy that reads the requester, so the journal must store the user for each object."""
     note = {
         "apiVersion": "v1",
         "kind": "ConfigMap",

@@ -14,7 +14,7 @@ from .mock_storage import Collection, Request
 
 
 class Proxy(socketserver.ThreadingTCPServer):
-    """Plain HTTP on loopback. Counts by "VERB RESOURCE"; bytes are those of both bodies."""
+    """Serves plain HTTP on loopback. It counts requests and the bytes of both bodies by "VERB RESOURCE"."""
 
     daemon_threads, request_queue_size = True, 256
 
@@ -31,7 +31,7 @@ class Proxy(socketserver.ThreadingTCPServer):
         return None if request.namespace == "portcullis" else self.mocked.get(request.resource)
 
     def cut_watches(self) -> None:
-        """As when an API server is replaced."""
+        """Close all watch connections, as happens when an API server is replaced."""
         for connection in list(self.watches):
             with contextlib.suppress(OSError):
                 connection.shutdown(socket.SHUT_RDWR)

@@ -29,7 +29,7 @@ MOCKED = (
     "policyreports",
     "clusterpolicyreports",
 )
-ROUTINE = re.compile("watch |.* (leases|discovery)$")  # an idle replica makes these too
+ROUTINE = re.compile("watch |.* (leases|discovery)$")  # An idle replica makes these requests too.
 LONGEST_STEP = 1500  # seconds
 Installer = Callable[[Cluster], Portcullis | Kyverno]
 
@@ -42,7 +42,7 @@ class Site(Cluster):
         self.costs: list[Cost] = []
 
     def start(self, is_called: bool = True) -> None:
-        """The API server calls one replica only. The first one leads."""
+        """Start a replica. The API server calls only one replica, and the first to start is the leader."""
         replica = self.engine.start(PORT if is_called else stage.free_port())
         self.replicas.append(replica)
         wait(lambda: replica.get(self.engine.readiness)[0] == 200, "a ready replica", LONGEST_STEP)
@@ -57,7 +57,7 @@ class Site(Cluster):
             self.start()
 
     def cut_watches(self) -> None:
-        if self.proxy.watches:  # Kyverno's do not pass through the proxy
+        if self.proxy.watches:  # Kyverno's watches do not pass through the proxy.
             with self.measure("all watches break"):
                 self.proxy.cut_watches()
 
@@ -101,7 +101,7 @@ class Site(Cluster):
 
 @contextlib.contextmanager
 def installed(install: Installer, is_mock: bool) -> Iterator[Site]:
-    """With mock storage, the MOCKED resources are served from memory, and admission never sees them."""
+    """Yield a cluster with the engine. With `is_mock`, MOCKED resources are served from memory and skip admission."""
     flags = {
         "advertise-address": "127.0.0.1",
         "endpoint-reconciler-type": "none",

@@ -9,9 +9,9 @@ from passes import JOBS, Passes, compiler_flags
 
 
 def check(names: list[str]) -> str:
-    """The compiler's errors; empty if there are none.
+    """Return the compiler's errors, or an empty string if there are none.
 
-    The files are taken in their order. After PORTCULLIS_ALONE_SECONDS, the rest is left for the next run.
+    The files are compiled in order. After PORTCULLIS_ALONE_SECONDS, the rest is left for the next run.
     """
     passes = Passes(names, "c++", __file__)
     deadline = time.monotonic() + float(os.environ.get("PORTCULLIS_ALONE_SECONDS") or "inf")

@@ -4,7 +4,7 @@ import pathlib
 import re
 from collections.abc import Iterator
 
-# These return a null pointer for a missing member.
+# These functions return a null pointer for a missing member.
 LOOK_UP = re.compile(r"Find|FindKey|FindHashed|FindMapKey|FindNamed|Member|Lookup\w*")
 TOKEN = re.compile(
     r"""(?P<comment>//[^\n]*|/\*.*?\*/)
@@ -28,7 +28,7 @@ def bracket_partners(words: list[str]) -> dict[int, int]:
 
 
 def start_of_chain(words: list[str], partners: dict[int, int], at: int) -> int:
-    """From the name `Find` in `a.b(c)[0].Find` back to `a`."""
+    """Return the index at which a chain of member accesses starts, such as that of `a` in `a.b(c)[0].Find`."""
     while words[at - 1] in MEMBER_ACCESS:
         at -= 2
         while words[at] in (")", "]") and at in partners:
@@ -46,11 +46,11 @@ def offending_lines(source: str) -> Iterator[int]:
         if not LOOK_UP.fullmatch(word) or words[at + 1] != "(":
             continue
         start, end = start_of_chain(words, partners, at), partners.get(at + 1, at)
-        # Enclosing parentheses change nothing, unless they are those of a call.
+        # Skip enclosing parentheses, unless they belong to a call.
         while partners.get(start - 1) == end + 1 and not ENDS_CALLEE.fullmatch(source[tokens[start - 1].start() - 1]):
             start, end = start - 1, end + 1
         following = words[end + 1]
-        # clang-format puts a space after the star of a type or a product.
+        # Only a dereferencing star touches its operand: clang-format puts a space after that of a type or a product.
         has_star = source[tokens[start].start() - 1] == "*"
         if following == "->" or (has_star and following != "."):
             yield source.count("\n", 0, tokens[at].start()) + 1

@@ -1,6 +1,6 @@
 """Remembers in the user's cache which C++ files have passed a check, so that no checkout repeats it.
 
-The key has the checker's version and settings, and the content of the file and of every header that it includes.
+The cache key covers the checker's version and settings, the file's content, and every header that it includes.
 """
 
 import functools
@@ -20,7 +20,7 @@ JOBS = int(os.environ.get("PORTCULLIS_JOBS", "1"))
 
 @functools.cache
 def compiler_flags() -> list[str]:
-    """The include paths and definitions of all targets, which also serve headers and optional targets."""
+    """Return the include paths and definitions of all targets, which also suit headers and optional targets."""
     subprocess.run(["cmake", "--preset", "dev", "-B", BUILD], check=True, stdout=subprocess.DEVNULL)
     flags = {}
     for entry in json.loads((BUILD / "compile_commands.json").read_text()):
@@ -31,7 +31,7 @@ def compiler_flags() -> list[str]:
 
 
 def files_read_by(names: list[str]) -> dict[str, list[str]]:
-    """What the preprocessor reads for each file. A file that includes a missing header is left out."""
+    """Map each file to the files that the preprocessor reads for it. A file with a missing header is left out."""
     command = [shutil.which(f"clang++-{CLANG_VERSION}"), *compiler_flags(), "-xc++", "-c"]
     database = BUILD / "scanned.json"
     entries = [

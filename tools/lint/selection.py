@@ -21,13 +21,13 @@ def git(*arguments: str) -> list[str]:
 
 
 def sources() -> list[str]:
-    """Tracked and untracked files, without test data and generated code."""
+    """Return the tracked and untracked files, without test data and generated code."""
     names = set(git("ls-files", "--cached", "--others", "--exclude-standard")) - GENERATED
     return sorted(name for name in names if not name.startswith(DATA) and pathlib.Path(name).is_file())
 
 
 def exempt(baseline: str) -> set[str]:
-    """The current paths of the baseline's files.
+    """Return the current paths of the files that existed at the baseline commit.
 
     Renames are followed commit by commit, so a file stays exempt however much it changes after a move.
     """
@@ -45,7 +45,7 @@ def exempt(baseline: str) -> set[str]:
 
 
 def changed_sources(base: str) -> list[str]:
-    """The `.cc` files in src/ that have changed since `base`, or whose own header has. The newest change is first."""
+    """Return the `.cc` files in src/ that have changed since `base`, or whose header has, newest change first."""
     names = git("ls-files", "--others", "--exclude-standard") + git("diff", "--name-only", "HEAD")
     names += git("log", "--format=", "--name-only", "--cc", f"{base}..HEAD")
     paths = (pathlib.Path(name) for name in names if name.startswith("src/") and name.endswith((".cc", ".h")))

@@ -11,7 +11,8 @@ from passes import BUILD, CLANG_VERSION, JOBS, Passes, compiler_flags
 
 PROGRAM = f"clang-tidy-{CLANG_VERSION}"
 UNIT_FILES = 120
-# performance-unnecessary-value-param searches the whole unit for each of its findings, and has many in CLI11's header.
+# These files are checked alone: performance-unnecessary-value-param searches the whole unit for each finding, and
+# has many findings in CLI11's header.
 ALONE = {"src/cli/args/parser.cc"}
 
 
@@ -43,7 +44,7 @@ def check_together(names: list[str], passes: Passes) -> str:
 
 
 def units(names: list[str]) -> list[list[str]]:
-    """Libraries have their own namespaces, so small ones can share a unit. Programs cannot."""
+    """Group the files into translation units. Small libraries have separate namespaces, so they can share one."""
     groups: dict[tuple[str, ...], list[str]] = {}
     for name in names:
         groups.setdefault((name,) if name in ALONE else pathlib.Path(name).parts[:2], []).append(name)
@@ -56,7 +57,7 @@ def units(names: list[str]) -> list[list[str]]:
 
 
 def check(names: list[str]) -> str:
-    """The findings; empty if there are none."""
+    """Return clang-tidy's findings, or an empty string if there are none."""
     passes = Passes(names, PROGRAM, __file__, ".clang-tidy")
     print(f"clang-tidy: {len(passes.unchecked)} now, {len(names) - len(passes.unchecked)} earlier", flush=True)
     with concurrent.futures.ThreadPoolExecutor(JOBS) as pool:

@@ -1,6 +1,7 @@
 """Finds a JSON writer without a byte limit in the code that handles the values that policies compute.
 
-Such a value can hold one part many times. All other code gets only objects whose size engine::Evaluate has checked.
+Such a value can refer to one part many times, so its JSON may be huge. All other code gets only objects whose size
+engine::Evaluate has checked.
 """
 
 import pathlib

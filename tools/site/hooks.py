@@ -32,14 +32,14 @@ INDEXES = {"docs/README.md", "docs/more-permissive.md"}
 
 
 def target_of(page: str, link: str) -> str:
-    """The path in the repository. A directory stands for its README."""
+    """Return the repository path that a link on `page` points to. A directory stands for its README."""
     path = os.path.normpath(os.path.join(os.path.dirname(page), link))
     return f"{path}/README.md" if (ROOT / path).is_dir() else path
 
 
 @functools.cache
 def sections() -> dict[str, dict[str, str]]:
-    """For each section of the manual's index, the titles of its pages by path."""
+    """Map each section of the manual's index to the paths and titles of its pages."""
     found = {}
     for section in (ROOT / "docs/README.md").read_text().split("\n## ")[1:]:
         first_cells = "".join(re.findall(r"^\|[^|]*", section, re.M)).replace("`", "")
@@ -58,13 +58,13 @@ def on_config(config: MkDocsConfig) -> None:
 
 def listing(directory: pathlib.Path) -> str:
     names = sorted(path.name for path in directory.iterdir() if path.is_file())
-    # Links would bring the whole source tree into the site.
+    # Do not link files in src/, because links would bring the whole source tree into the site.
     item = "- `{0}`\n" if directory.is_relative_to(ROOT / "src") else "- [{0}]({0})\n"
     return f"# {directory.name}\n\n" + "".join(map(item.format, names))
 
 
 def on_files(files: Files, config: MkDocsConfig) -> Files:
-    site = Files(file for file in files if file.src_dir != config.docs_dir)  # the theme
+    site = Files(file for file in files if file.src_dir != config.docs_dir)  # keep only the theme's files
     for name in (MERMAID, "assets/mermaid/LICENSE"):
         source = name.replace("assets/mermaid", os.environ["PORTCULLIS_MERMAID"])
         site.append(File.generated(config, name, abs_src_path=source))
@@ -87,9 +87,9 @@ def on_files(files: Files, config: MkDocsConfig) -> Files:
 
 
 def with_strict_lists(markdown: str) -> str:
-    """Python-Markdown needs an empty line before a list, and four spaces for each level."""
+    """Reformat lists for Python-Markdown, which needs an empty line before a list, and four spaces per level."""
     lines: list[str] = []
-    open_items: list[int] = []  # the column in which the text of each one starts
+    open_items: list[int] = []  # the column at which each open item's text starts
     is_code = False
     for line in markdown.splitlines():
         indent = len(line) - len(line.lstrip())
@@ -107,7 +107,7 @@ def with_strict_lists(markdown: str) -> str:
 
 
 def search_settings(name: str) -> dict[str, bool | float]:
-    """Users' pages come first. The notes on Kyverno's behaviour could be mistaken for ours."""
+    """Rank users' pages first, and exclude the notes on Kyverno's behaviour, which could be mistaken for ours."""
     if name in INDEXES or name.startswith(("docs/spec/", "src/", "tests/")):
         return {"exclude": True}
     for_users = {"README.md", "SECURITY.md", "deploy/README.md"}.union(
@@ -140,6 +140,6 @@ def inline_code(code: re.Match[str]) -> str:
 def on_page_content(html: str, page: Page, **_: object) -> str:
     html = re.sub(r"<td.*?</td>", table_cell, html)
     html = INLINE_CODE.sub(inline_code, html)
-    if '<pre class="mermaid">' in html:  # without this, the theme downloads the library
+    if '<pre class="mermaid">' in html:  # Load our copy of Mermaid, or the theme would download it.
         html += f'<script src="{get_relative_url(MERMAID, page.url)}"></script>'
     return html
