@@ -16,7 +16,7 @@ from .objects import Json, encode, stamp, uid_of_copies
 from .proxy import Proxy
 
 
-def etcd_folder(api_version: str, resource: str) -> str:
+def etcd_prefix(api_version: str, resource: str) -> str:
     group = api_version.partition("/")[0]
     if group.endswith(("kyverno.io", "wgpolicyk8s.io")):
         return f"/registry/{group}/{resource}"
@@ -117,8 +117,8 @@ class Cluster:
                     Entry(metadata.get("labels", {}), functools.partial(text, serial)),
                 )
             return
-        folder = etcd_folder(stored["apiVersion"], resource)
-        pairs = ((f"{folder}/{one.lstrip('/')}", text(serial, False)) for one, serial in places)
+        prefix = etcd_prefix(stored["apiVersion"], resource)
+        pairs = ((f"{prefix}/{one.lstrip('/')}", text(serial, False)) for one, serial in places)
         self.store(pairs, batch=min(100, 1_000_000 // len(texts[False])) or 1)
 
     def store(self, pairs: Iterator[tuple[str, bytes]], batch: int) -> None:

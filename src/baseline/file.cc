@@ -76,11 +76,11 @@ std::span<const IdentityKey> KeysOf(Section section) {
 }
 
 Entry EntryFrom(const Value& item, Section section, std::int64_t file_version) {
-  constexpr std::int64_t kMostAlike = 1'000'000'000;
+  constexpr std::int64_t kMaxEntryCount = 1'000'000'000;
   Entry entry{.id = {.section = section}};
   for (const auto& [key, member] : KeysOf(section)) entry.id.*member = item.StringAt(key);
   entry.scope = {std::string(item.StringAt("environment")), std::string(item.StringAt("command"))};
-  entry.count = std::clamp<std::int64_t>(doc::IntegerAt(item, "count", 1), 0, kMostAlike);
+  entry.count = std::clamp<std::int64_t>(doc::IntegerAt(item, "count", 1), 0, kMaxEntryCount);
   // An entry in the `namesakes` list means the same in every format version, so its version is not
   // read.
   if (section != Section::kNamesakes) entry.version = doc::IntegerAt(item, "version", file_version);

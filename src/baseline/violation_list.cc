@@ -195,7 +195,8 @@ class RepairSearch {
     for (const Replacement& value : ReplacementsFor(old)) {
       Edits edits = With({path, value});
       CheckResult result = Evaluate(edits);
-      if (result.is_finding() && !HasMovedOn(path, OriginalPath(result, edits), result)) continue;
+      if (result.is_finding() && !ReportsAnotherField(path, OriginalPath(result, edits), result))
+        continue;
       repairs_ = std::move(edits);
       current_ = std::move(result);
       return true;
@@ -203,7 +204,8 @@ class RepairSearch {
     return false;
   }
 
-  static bool HasMovedOn(const doc::Path& from, const doc::Path& to, const CheckResult& result) {
+  static bool ReportsAnotherField(const doc::Path& from, const doc::Path& to,
+                                  const CheckResult& result) {
     if (to.empty()) return result.state == State::kFail;
     // If the check now reports a field in a map that was added, that is progress. If it reports an
     // item of a list that was made up, the guess was wrong.

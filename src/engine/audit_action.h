@@ -31,9 +31,10 @@ inline std::string_view ProvenAuditAction(const PolicySet& set, const policy::Po
                                           std::span<const policy::ResultRow> rows) {
   if (info.type == nullptr || info.type->family == policy::Family::kNative) return {};
   constexpr std::string_view kGenerated = "autogen-";
-  std::vector<std::string_view> unheard;
-  if (info.type->has_rules) unheard = RuleNamesInSet(set, info);
-  std::erase_if(unheard, [&](std::string_view name) { return name.starts_with(kGenerated); });
+  std::vector<std::string_view> rules_without_result;
+  if (info.type->has_rules) rules_without_result = RuleNamesInSet(set, info);
+  std::erase_if(rules_without_result,
+                [&](std::string_view name) { return name.starts_with(kGenerated); });
   std::string_view action;
   for (const policy::ResultRow& row : rows) {
     if (row.policy != &info) continue;
@@ -43,10 +44,11 @@ inline std::string_view ProvenAuditAction(const PolicySet& set, const policy::Po
       action = row.action;
     }
     for (const std::string_view prefix : {"", "autogen-", "autogen-cronjob-"}) {
-      if (row.rule.starts_with(prefix)) std::erase(unheard, row.rule.substr(prefix.size()));
+      if (row.rule.starts_with(prefix))
+        std::erase(rules_without_result, row.rule.substr(prefix.size()));
     }
   }
-  return unheard.empty() ? action : std::string_view();
+  return rules_without_result.empty() ? action : std::string_view();
 }
 
 }  // namespace portcullis::engine

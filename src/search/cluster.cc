@@ -36,25 +36,26 @@ world::KyvernoContextOptions WholeCluster() {
 }  // namespace
 
 CaseCluster::CaseCluster(const schema::TypeTable& types, const provider::KyvernoContext* given,
-                         std::span<const Value> objects, Questions& questions)
+                         std::span<const Value> objects, RecordedLookups& recorded_lookups)
     : DocumentKyvernoContext(types, WholeCluster()),
       known_(types),
       nothing_(types),
       given_(given != nullptr ? *given : nothing_),
-      questions_(questions) {
+      recorded_lookups_(recorded_lookups) {
   for (const Value& object : objects) AddResource(object);
 }
 
-bool CaseCluster::Note(const provider::ResourceName& resource, Question question) const {
-  question.kind = known_.FindResource(resource.group, resource.version, resource.resource);
-  if (question.kind == nullptr || !resource.subresource.empty()) return false;
-  if (std::ranges::count(questions_.open, question) == 0)
-    questions_.open.push_back(std::move(question));
+bool CaseCluster::Note(const provider::ResourceName& resource,
+                       RecordedLookup recorded_lookup) const {
+  recorded_lookup.kind = known_.FindResource(resource.group, resource.version, resource.resource);
+  if (recorded_lookup.kind == nullptr || !resource.subresource.empty()) return false;
+  if (std::ranges::count(recorded_lookups_.open, recorded_lookup) == 0)
+    recorded_lookups_.open.push_back(std::move(recorded_lookup));
   return true;
 }
 
 Lookup CaseCluster::Given(Lookup answer) const {
-  questions_.has_unanswered = questions_.has_unanswered || !answer.found();
+  recorded_lookups_.has_unanswered = recorded_lookups_.has_unanswered || !answer.found();
   return answer;
 }
 
@@ -71,12 +72,12 @@ Lookup CaseCluster::ListResources(const provider::ResourceName& resource, std::s
                                   const Value& labels, base::Arena& arena) const {
   Lookup given = given_.ListResources(resource, ns, labels, arena);
   if (given.found() && !doc::Items(given.object, "items").empty()) return given;
-  Question question{nullptr, std::string(ns), {}, {}};
+  RecordedLookup recorded_lookup{nullptr, std::string(ns), {}, {}};
   for (std::size_t i = 0; labels.is_map() && i < labels.size(); ++i) {
     const std::string_view key = labels.as_map()[i].key.as_string();
-    question.labels.emplace(key, labels.StringAt(key));
+    recorded_lookup.labels.emplace(key, labels.StringAt(key));
   }
-  return Note(resource, std::move(question))
+  return Note(resource, std::move(recorded_lookup))
              ? DocumentKyvernoContext::ListResources(Stored(resource), ns, labels, arena)
              : Given(std::move(given));
 }
@@ -123,8 +124,8 @@ Generator& ClusterGenerator::Of(const schema::Kind& kind) {
   return generators_.try_emplace(&kind, kind, reads_, random_, arena_).first->second;
 }
 
-Value ClusterGenerator::Answer(const Question& question, const Value& from) {
-  Generator& generator = Of(*question.kind);
+Value ClusterGenerator::Answer(const RecordedLookup& recorded_lookup, const Value& from) {
+  Generator& generator = Of(*recorded_lookup.kind);
   Value parts = from.is_map() ? generator.Vary(generator.Start(from))
                               : generator.Fill(generator.Start(), Below(random_, 101));
   const auto set = [&](doc::Path path, const std::string& text) {
@@ -132,25 +133,25 @@ Value ClusterGenerator::Answer(const Question& question, const Value& from) {
     parts = doc::SetAt(arena_, parts, path, doc::MakeString(arena_, text), {.create_parents = true})
                 .value_or(parts);
   };
-  if (!question.name.empty()) {
-    set({"name"}, question.name);
+  if (!recorded_lookup.name.empty()) {
+    set({"name"}, recorded_lookup.name);
   } else if (from.is_null() && Below(random_, 2) == 0) {
     set({"name"}, "other-" + std::to_string(Below(random_, 10)));
   }
   const Value* ns = doc::LookupKeys(parts, {"object", "metadata", "namespace"});
-  if (question.kind->namespaced && (!question.ns.empty() || ns == nullptr))
-    set({"namespace"}, question.ns.empty() ? "default" : question.ns);
-  for (const auto& [key, value] : question.labels) set({"labels", key}, value);
+  if (recorded_lookup.kind->namespaced && (!recorded_lookup.ns.empty() || ns == nullptr))
+    set({"namespace"}, recorded_lookup.ns.empty() ? "default" : recorded_lookup.ns);
+  for (const auto& [key, value] : recorded_lookup.labels) set({"labels", key}, value);
   return parts;
 }
 
-bool Answers(const Value& object, const Question& question) {
+bool Answers(const Value& object, const RecordedLookup& recorded_lookup) {
   const Value* metadata = object.Find("metadata");
   const auto fits = [&](std::string_view field, const std::string& wanted) {
     return wanted.empty() || metadata->StringAt(field) == wanted;
   };
-  return metadata != nullptr && object.StringAt("kind") == question.kind->kind &&
-         fits("name", question.name) && fits("namespace", question.ns);
+  return metadata != nullptr && object.StringAt("kind") == recorded_lookup.kind->kind &&
+         fits("name", recorded_lookup.name) && fits("namespace", recorded_lookup.ns);
 }
 
 }  // namespace portcullis::search

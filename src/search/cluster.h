@@ -16,18 +16,18 @@
 namespace portcullis::search {
 
 // One lookup that a policy has made. If `name` is empty, it has asked for a list.
-struct Question {
+struct RecordedLookup {
   const schema::Kind* kind = nullptr;
   std::string ns;
   std::string name;
   std::map<std::string, std::string> labels;
 
-  bool operator==(const Question&) const = default;
+  bool operator==(const RecordedLookup&) const = default;
 };
 
-struct Questions {
+struct RecordedLookups {
   // The lookups for which the search can make up objects.
-  std::vector<Question> open;
+  std::vector<RecordedLookup> open;
   // True if a policy needed data that the user has not supplied and the search cannot make up, such
   // as the response to an HTTP call.
   bool has_unanswered = false;
@@ -35,12 +35,12 @@ struct Questions {
 
 // The cluster that policies see while one case is evaluated. A lookup gets the data that the user
 // has supplied, if there is any. Otherwise it gets the case's made-up objects, and is recorded in
-// `questions`.
+// `recorded_lookups`.
 class CaseCluster final : public world::DocumentKyvernoContext {
  public:
   // `given` has the user's data, and may be null. All arguments must outlive this object.
   CaseCluster(const schema::TypeTable& types, const provider::KyvernoContext* given,
-              std::span<const doc::Value> objects, Questions& questions);
+              std::span<const doc::Value> objects, RecordedLookups& recorded_lookups);
 
   provider::Lookup GetResource(const provider::ResourceName& resource, std::string_view ns,
                                std::string_view name, base::Arena& arena) const override;
@@ -56,14 +56,14 @@ class CaseCluster final : public world::DocumentKyvernoContext {
 
  private:
   // Records a lookup. Returns false if the search cannot make up objects of that resource.
-  bool Note(const provider::ResourceName& resource, Question question) const;
-  // Returns `answer`, and sets Questions::has_unanswered if it has found nothing.
+  bool Note(const provider::ResourceName& resource, RecordedLookup recorded_lookup) const;
+  // Returns `answer`, and sets RecordedLookups::has_unanswered if it has found nothing.
   provider::Lookup Given(provider::Lookup answer) const;
 
   const schema::TypeTable& known_;
   const world::DocumentKyvernoContext nothing_;
   const provider::KyvernoContext& given_;
-  Questions& questions_;
+  RecordedLookups& recorded_lookups_;
 };
 
 // Makes up objects for recorded lookups.
@@ -74,7 +74,7 @@ class ClusterGenerator {
 
   // Returns a case whose `object` the lookup would find. That object is a variation of `from`, or a
   // new one if `from` is null.
-  doc::Value Answer(const Question& question, const doc::Value& from);
+  doc::Value Answer(const RecordedLookup& recorded_lookup, const doc::Value& from);
   Generator& Of(const schema::Kind& kind);
 
  private:
@@ -85,7 +85,7 @@ class ClusterGenerator {
 };
 
 // Returns whether `object` has the kind, namespace and name that the lookup asks for.
-bool Answers(const doc::Value& object, const Question& question);
+bool Answers(const doc::Value& object, const RecordedLookup& recorded_lookup);
 
 }  // namespace portcullis::search
 

@@ -40,7 +40,7 @@ bool Enforces(const policy::ResultRow& row) {
   return HasAction(row, "Deny") || HasAction(row, "Enforce");
 }
 
-bool Objects(const policy::ResultRow& row) {
+bool IsObjection(const policy::ResultRow& row) {
   if (row.outcome == Outcome::kError) return true;
   // A deleting policy "fails" on the objects that it keeps.
   const bool deletes =
@@ -67,7 +67,7 @@ Objection ObjectionOf(const policy::ResultRow& row, const engine::Answer& answer
 void AddObjections(const engine::Answer& answer, Decision& out) {
   bool explains_denial = false;
   for (const policy::ResultRow& row : answer.rows) {
-    if (!Objects(row)) continue;
+    if (!IsObjection(row)) continue;
     out.objections.push_back(ObjectionOf(row, answer));
     explains_denial = explains_denial || Enforces(row);
   }

@@ -117,7 +117,7 @@ class Search {
   struct Kept {
     Case one;
     std::size_t distance = 0;  // how far the case is from being admitted
-    std::vector<Question> questions;
+    std::vector<RecordedLookup> recorded_lookups;
   };
   struct Pool {
     Generator generator;
@@ -181,8 +181,8 @@ class Search {
       if (continues && Chance(50)) return VaryOldObject(pool, next);
     }
     do {
-      next.parts = !parent->questions.empty() && Chance(50)
-                       ? VaryCluster(next.parts, parent->questions)
+      next.parts = !parent->recorded_lookups.empty() && Chance(50)
+                       ? VaryCluster(next.parts, parent->recorded_lookups)
                        : pool.generator.Vary(next.parts);
     } while (Chance(35));
     // Sometimes vary the old object too. Testing a limit on the size of a change needs new values
@@ -199,23 +199,24 @@ class Search {
   }
 
   // Adds, changes or removes a made-up cluster object that one of the recorded lookups would find.
-  Value VaryCluster(const Value& parts, const std::vector<Question>& questions) {
+  Value VaryCluster(const Value& parts, const std::vector<RecordedLookup>& recorded_lookups) {
     constexpr std::size_t kMostObjects = 12;
-    const Question& question = questions[Below(random_, questions.size())];
+    const RecordedLookup& recorded_lookup =
+        recorded_lookups[Below(random_, recorded_lookups.size())];
     const auto old = doc::Items(parts, "cluster");
     std::vector<Value> objects(old.begin(), old.end());
     if (!objects.empty()) std::swap(objects[0], objects[Below(random_, objects.size())]);
     const auto at =
-        std::ranges::find_if(objects, [&](const Value& o) { return Answers(o, question); });
+        std::ranges::find_if(objects, [&](const Value& o) { return Answers(o, recorded_lookup); });
     Value from;
     if (at != objects.end() &&
-        (!question.name.empty() || objects.size() >= kMostObjects || Chance(70))) {
+        (!recorded_lookup.name.empty() || objects.size() >= kMostObjects || Chance(70))) {
       from = *at;
       objects.erase(at);
     }
     if (from.is_null() || Chance(95)) {
-      Case other{Operation::kCreate, cluster_->Answer(question, from), {}};
-      if (!Repair(cluster_->Of(*question.kind), other)) return parts;
+      Case other{Operation::kCreate, cluster_->Answer(recorded_lookup, from), {}};
+      if (!Repair(cluster_->Of(*recorded_lookup.kind), other)) return parts;
       objects.push_back(other.object());
     }
     return doc::WithEntry(arena_, parts, "cluster", doc::MakeList(arena_, objects));
@@ -255,7 +256,7 @@ class Search {
     ++out_.objects;
     ++pool.objects;
     bool is_matched = false;
-    trial_.TakeQuestions();
+    trial_.TakeRecordedLookups();
     const Decision before = trial_.Decide(one, 0, &logs_[0], is_matched);
     const Decision after = trial_.Decide(one, 1, &logs_[1], is_matched);
     if (is_matched) ++out_.matched;
@@ -286,18 +287,18 @@ class Search {
       }
     }
     is_new = features_.insert(base - 1 - unmet).second || is_new;
-    Questions questions = trial_.TakeQuestions();
-    out_.has_unanswered_lookups = out_.has_unanswered_lookups || questions.has_unanswered;
+    RecordedLookups recorded_lookups = trial_.TakeRecordedLookups();
+    out_.has_unanswered_lookups = out_.has_unanswered_lookups || recorded_lookups.has_unanswered;
     // A new number of cluster objects counts as progress, because a policy may count them and its
     // limit may be far away.
     const std::size_t cluster =
-        (100 * doc::Items(one.parts, "cluster").size()) + questions.open.size();
+        (100 * doc::Items(one.parts, "cluster").size()) + recorded_lookups.open.size();
     is_new = features_.insert(~base + cluster).second || is_new;
     if (!is_new) return;
     const std::size_t distance = !is_matched       ? kPerObjection
                                  : objections == 0 ? 0
                                                    : (objections * kPerObjection) + unmet;
-    pool.cases.push_back({one, distance, std::move(questions.open)});
+    pool.cases.push_back({one, distance, std::move(recorded_lookups.open)});
   }
 
   // Keeps one case for each type of difference. The keys sort in the order of importance.

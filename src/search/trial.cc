@@ -171,7 +171,7 @@ Decision Trial::Decide(const Case& one, std::size_t side, ConditionLog* log, boo
   given_namespaces_ =
       std::exchange(providers.namespaces, static_cast<const provider::Namespaces*>(this));
   const CaseCluster cluster(*snapshot.types, providers.kyverno, doc::Items(one.parts, "cluster"),
-                            questions_);
+                            recorded_lookups_);
   providers.kyverno = &cluster;
   namespace_parts_ = PartOf(one, "namespace");
   namespace_name_ = request.ns;

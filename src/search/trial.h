@@ -40,7 +40,7 @@ class Trial final : private provider::Namespaces {
   // policy applied. `log` may be null.
   Decision Decide(const Case& one, std::size_t side, ConditionLog* log, bool& is_matched);
   // Returns the lookups that policies have made since the last call.
-  Questions TakeQuestions() { return std::exchange(questions_, {}); }
+  RecordedLookups TakeRecordedLookups() { return std::exchange(recorded_lookups_, {}); }
   // Returns how the decisions of the old and new policies differ, ignoring random values. Returns
   // no changes if the case is invalid, or if Options::is_expected accepts the difference.
   std::vector<Change> Confirm(const Case& one, Counterexample* out = nullptr);
@@ -60,7 +60,7 @@ class Trial final : private provider::Namespaces {
   const Options& options_;
   base::Arena& arena_;
   mutable base::Arena scratch_;
-  Questions questions_;
+  RecordedLookups recorded_lookups_;
   // The remaining members belong to the current evaluation.
   const provider::Namespaces* given_namespaces_ = nullptr;
   doc::Value namespace_parts_;

@@ -129,8 +129,8 @@ std::vector<int> HeaviestChains(std::span<const HookPlan> hooks,
   return out;
 }
 
-void SetTimeout(HookPlan& hook, int under_ignore, const PlanOptions& options) {
-  const int usual = hook.fails_open ? under_ignore : options.timeout_seconds;
+void SetTimeout(HookPlan& hook, int ignore_timeout_seconds, const PlanOptions& options) {
+  const int usual = hook.fails_open ? ignore_timeout_seconds : options.timeout_seconds;
   for (const PolicyNeed* need : hook.policies)
     hook.timeout_seconds = std::max(hook.timeout_seconds, need->TimeoutOr(usual));
 }
@@ -159,10 +159,10 @@ class MutationPlanner {
         apart.insert(*hook.only_in.begin());
     }
     AddPhases(cluster_wide);
-    under_ignore_ = TimeoutUnderIgnore(out_, options_.timeout_seconds);
+    ignore_timeout_seconds_ = TimeoutUnderIgnore(out_, options_.timeout_seconds);
     for (HookPlan& hook : out_) {
       hook.not_in = apart;
-      SetTimeout(hook, under_ignore_, options_);
+      SetTimeout(hook, ignore_timeout_seconds_, options_);
     }
     const std::vector<HookPlan> without_tenants = out_;
     if (apart.size() > kMaxNamespacesApart) {
@@ -189,7 +189,7 @@ class MutationPlanner {
 
   // Returns the timeout in seconds for cluster-wide `Ignore` policies that set none. Call it after
   // Plan.
-  int under_ignore() const { return under_ignore_; }
+  int ignore_timeout_seconds() const { return ignore_timeout_seconds_; }
 
  private:
   // Sets the timeouts of the webhooks from index `first` on. A cluster-wide policy keeps the
@@ -211,7 +211,7 @@ class MutationPlanner {
         out_, [](const HookPlan& hook) { return hook.timeout_seconds == 0 ? 1 : 0; });
     for (std::size_t i = first; i < out_.size(); ++i) {
       // Reserve one timeout for all validating webhooks, which the API server calls in parallel.
-      const int left = kSecondsWithoutAnswers - under_ignore_ - spent[i];
+      const int left = kSecondsWithoutAnswers - ignore_timeout_seconds_ - spent[i];
       const int share = std::clamp(left / std::max(sharers[i], 1), 1, options_.timeout_seconds);
       const int inherited = out_[i].timeout_seconds;
       SetTimeout(out_[i], inherited != 0 ? inherited : share, options_);
@@ -276,7 +276,7 @@ class MutationPlanner {
   const Grouping& grouping_;
   const PlanOptions& options_;
   int phase_ = 0;
-  int under_ignore_ = 0;
+  int ignore_timeout_seconds_ = 0;
   std::vector<HookPlan> out_;
 };
 
@@ -306,7 +306,7 @@ std::vector<HookPlan> PlanHooks(std::span<const PolicyNeed> needs, const PlanOpt
       singles.push_back(validations.HookOf(*need.new_images, /*mutating=*/false));
   }
   for (HookPlan& hook : validations.Validating(std::move(singles))) {
-    SetTimeout(hook, planner.under_ignore(), options);
+    SetTimeout(hook, planner.ignore_timeout_seconds(), options);
     out.push_back(std::move(hook));
   }
   return out;

@@ -134,7 +134,7 @@ Selected OfFilter(const classic::Filter& filter, const Value& written) {
 }
 
 // Collects why each of several alternatives cannot be reached.
-class Obstacles {
+class UnreachableReasons {
  public:
   // Records why one alternative cannot be reached. An empty `why` means that it can. Returns false
   // once any alternative is reachable, so that the caller can stop.
@@ -168,7 +168,7 @@ class ReachFinder {
   std::string OfSelected(const Selected& selected, bool mutates) const {
     if (mutates && selected.operations == BitOf(match::Operation::kDelete))
       return "a DELETE has no object to mutate";
-    Obstacles kinds;
+    UnreachableReasons kinds;
     for (const classic::KindPattern& pattern : selected.kinds) {
       if (!kinds.Add(OfPattern(pattern, selected))) break;
     }
@@ -184,7 +184,7 @@ class ReachFinder {
     const std::span<const Value> filters = block.form() == classic::Block::Form::kFlat
                                                ? std::span(written, 1)
                                                : doc::Items(*written, needs_all ? "all" : "any");
-    Obstacles any;
+    UnreachableReasons any;
     for (std::size_t i = 0; i < block.filters().size(); ++i) {
       std::string why =
           OfSelected(all.emplace_back(OfFilter(block.filters()[i], filters[i])), mutates);
@@ -243,7 +243,7 @@ class ReachFinder {
   }
 
   std::string OfPattern(const classic::KindPattern& pattern, const Selected& selected) const {
-    Obstacles served;
+    UnreachableReasons served;
     bool is_known = installation_.knows_all_kinds;
     for (const schema::Kind* kind : installation_.types.All()) {
       if (!Names(pattern, selected, *kind)) continue;
@@ -284,7 +284,7 @@ class ReachFinder {
     if (!ns_.empty()) namespaces = {std::string(ns_)};
     if (is_namespace && !selected.names.empty()) namespaces = selected.names;
     if (namespaces.empty()) namespaces = {kind.namespaced || is_namespace ? "*" : ""};
-    Obstacles out;
+    UnreachableReasons out;
     for (const std::string& ns : namespaces) {
       std::string why = OfNamespace(ns);
       if (why.empty() &&
@@ -343,7 +343,7 @@ Reach ReachOf(const Value& policy, const Installation& installation) {
   const ReachFinder finder(installation, *kind, metadata->StringAt("namespace"));
   const std::string title = std::string(kind->name) + " " + std::string(metadata->StringAt("name"));
   Reach out;
-  Obstacles whole;
+  UnreachableReasons whole;
   std::vector<Selected> all;
   if (const Value* constraints = doc::Member(*spec, "matchConstraints")) {
     for (const Value& rule : doc::Items(*constraints, "resourceRules")) {

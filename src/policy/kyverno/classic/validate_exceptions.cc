@@ -49,7 +49,8 @@ class RepeatedValidation {
           return result ? RuleOutcome{result->outcome, result->message} : RuleOutcome();
         });
     std::optional<RuleResult> result = results[decision.evaluation];
-    if (result && !result->exceptions.empty() && HasWeighedExceptions(policy_)) Weigh(*result);
+    if (result && !result->exceptions.empty() && HasWeighedExceptions(policy_))
+      ClearUsedIfUnneeded(*result);
     if (decision.is_exempt()) result = RuleResult::Of(Outcome::kSkip, {});
     if (!result) return false;
     if (result->outcome == Outcome::kFail) ExplainOtherImages(scopes, context_, withheld_);
@@ -93,7 +94,7 @@ class RepeatedValidation {
     return granted;
   }
 
-  void Weigh(RuleResult& result) {
+  void ClearUsedIfUnneeded(RuleResult& result) {
     match::AdmissionRequest request = context_.request;
     RequestContext inner(request, context_);
     inner.observer = nullptr;

@@ -87,7 +87,7 @@ struct Remainder {
     VisitPodSpecsOf(whole, [&](const Value& spec, const doc::Path& path) {
       const std::span<const Value> regular = doc::Items(spec, "containers");
       if (std::ranges::all_of(regular, [&](const Value& one) { return exception_of(one); })) {
-        emptying = exception_of(regular.front());
+        exception_of_all_containers = exception_of(regular.front());
         if (!may_empty) return;
       }
       Value rest = spec;
@@ -116,10 +116,12 @@ struct Remainder {
   std::vector<ExemptContainer> left_out;
   std::vector<Value> containers;  // the containers that `left_out` describes
   // An exception that would leave a Pod spec without regular containers, or null.
-  const ExceptionScope* emptying = nullptr;
+  const ExceptionScope* exception_of_all_containers = nullptr;
 };
 
-bool Objects(Outcome outcome) { return outcome == Outcome::kFail || outcome == Outcome::kError; }
+bool FailsOrErrs(Outcome outcome) {
+  return outcome == Outcome::kFail || outcome == Outcome::kError;
+}
 
 match::AdmissionRequest CreationOf(const Value& object, match::AdmissionRequest request) {
   request.operation = match::Operation::kCreate;
@@ -146,23 +148,26 @@ class ContainerJudge {
     const bool is_update = request_.object.is_map() && request_.old_object.is_map();
     const auto is_named = [&](const Value& one) { return FirstThatNames(named_, one) != nullptr; };
     const bool may_exempt =
-        !named_.empty() && (is_update || Objects(real.outcome)) &&
+        !named_.empty() && (is_update || FailsOrErrs(real.outcome)) &&
         (HasContainer(request_.object, is_named) || HasContainer(request_.old_object, is_named));
     if (!may_exempt && rejudged.empty()) return real;
-    granted_ = Inside(request_, grant);
+    granted_ = CallWithRequest(request_, grant);
     if (!is_update) return Exempt(real, request_);
-    ContainerDecision out = Objects(real.outcome) ? ExemptUpdate(real) : Tolerated(real);
+    ContainerDecision out =
+        FailsOrErrs(real.outcome) ? ExemptUpdate(real) : RecheckToleratedUpdate(real);
     if (out.outcome == Outcome::kFail) return out;
-    const std::string_view leaving = rejudged.empty() ? Leaving() : rejudged;
-    if (leaving.empty()) return out;
+    const std::string_view changed_container =
+        rejudged.empty() ? ContainerLosingExemption() : rejudged;
+    if (changed_container.empty()) return out;
     ContainerDecision created = ExemptCreation();
-    created.leaving = leaving;
-    return Objects(created.outcome) ? created : out;
+    created.changed_container = changed_container;
+    return FailsOrErrs(created.outcome) ? created : out;
   }
 
  private:
   template <typename Call>
-  std::invoke_result_t<Call, RequestContext&> Inside(match::AdmissionRequest request, Call call) {
+  std::invoke_result_t<Call, RequestContext&> CallWithRequest(match::AdmissionRequest request,
+                                                              Call call) {
     RequestContext inner(request, context_);
     inner.observer = nullptr;  // explanations show only the real request
     inner.silences = nullptr;
@@ -178,8 +183,8 @@ class ContainerJudge {
   }
   ContainerDecision Evaluate(const match::AdmissionRequest& request,
                              const LeaveOutContainers* leave_out = nullptr) {
-    return Record(
-        Inside(request, [&](RequestContext& inner) { return evaluate_(inner, leave_out); }));
+    return Record(CallWithRequest(
+        request, [&](RequestContext& inner) { return evaluate_(inner, leave_out); }));
   }
 
   // Evaluates the rule without exempt containers. `now` and `before` select the containers to
@@ -217,10 +222,10 @@ class ContainerJudge {
     const auto is_granted = [&](const Value& one) { return FirstThatNames(granted_, one); };
     const Remainder rest(request.object.is_null() ? request.old_object : request.object, is_granted,
                          /*may_empty=*/false, context_.arena);
-    if (rest.emptying != nullptr)
-      whole.withheld =
-          context_.arena.Join({rest.emptying->key, ": no regular container would remain"});
-    if (!Objects(whole.outcome) || rest.left_out.empty()) return whole;
+    if (rest.exception_of_all_containers != nullptr)
+      whole.withheld = context_.arena.Join(
+          {rest.exception_of_all_containers->key, ": no regular container would remain"});
+    if (!FailsOrErrs(whole.outcome) || rest.left_out.empty()) return whole;
     return EvaluateRest(whole, request, is_granted, is_granted, /*may_empty=*/false);
   }
 
@@ -238,14 +243,14 @@ class ContainerJudge {
         Evaluate(CreationOf(request_.old_object, request_)).outcome != Outcome::kPass)
       return out;
     ContainerDecision created = ExemptCreation();
-    return Objects(created.outcome) ? created : out;
+    return FailsOrErrs(created.outcome) ? created : out;
   }
 
   // Rechecks an update that may have passed only because the old object failed too. That old
   // failure must not come from a container that an exception names, whether or not the exception
   // applies to this request. If it does not apply, the container is tolerated only while it is
   // unchanged.
-  ContainerDecision Tolerated(const ContainerDecision& real) {
+  ContainerDecision RecheckToleratedUpdate(const ContainerDecision& real) {
     const auto before = [&](const Value& one) { return FirstThatNames(named_, one); };
     const auto now = [&](const Value& one) {
       const ExceptionScope* granted = FirstThatNames(granted_, one);
@@ -256,18 +261,19 @@ class ContainerJudge {
     const Remainder old(request_.old_object, before, /*may_empty=*/true, context_.arena);
     if (old.left_out.empty()) return real;
     const ContainerDecision created = Evaluate(CreationOf(request_.object, request_));
-    if (!Objects(created.outcome)) return real;
-    ContainerDecision rest = EvaluateRest(created, request_, now, before, old.emptying != nullptr);
+    if (!FailsOrErrs(created.outcome)) return real;
+    ContainerDecision rest =
+        EvaluateRest(created, request_, now, before, old.exception_of_all_containers != nullptr);
     // Keep the original result for an unchanged object. Otherwise a Pod whose exception cannot be
     // applied could not even lose a finalizer.
     if (!rest.withheld.empty() && IsUnchanged(request_.object, request_.old_object)) return real;
-    return Objects(rest.outcome) ? rest : real;
+    return FailsOrErrs(rest.outcome) ? rest : real;
   }
 
   // Returns the name of a container that an exception named before this update, and whose new image
   // is not exempt. This includes exceptions that have expired or whose conditions no longer hold,
   // because they may still be why the container is running.
-  std::string_view Leaving() const {
+  std::string_view ContainerLosingExemption() const {
     const auto is_granted = [&](const Value& one) { return FirstThatNames(granted_, one); };
     const Remainder now(request_.object, is_granted, /*may_empty=*/false, context_.arena);
     std::string_view out;
@@ -323,7 +329,8 @@ bool JoinsGlobalAnchorAndContainers(const Value& part, bool has_anchor, bool has
 
 // Corrects the indexes in `text` for an item that was removed from `list`. It adds one to each
 // index that is at least `removed`, in forms such as `containers[1]` or `containers/1`.
-std::string WithItemBack(std::string_view text, const std::string& list, std::size_t removed) {
+std::string WithRestoredIndexes(std::string_view text, const std::string& list,
+                                std::size_t removed) {
   std::string out;
   for (std::size_t at = text.find(list); at != std::string_view::npos; at = text.find(list)) {
     const std::size_t digits = std::min(at + list.size() + 1, text.size());
@@ -361,8 +368,9 @@ std::string_view ContainerDecision::Message(std::string_view message, base::Aren
                        base::Join(left_out, ", ", &ExemptContainer::name),
                        " due to policy exception: ", arena.JoinAll(Exceptions(arena), ", ")});
   }
-  if (leaving.empty()) return message;
-  return arena.Join({message, " (judged as a creation: container ", leaving, " has changed)"});
+  if (changed_container.empty()) return message;
+  return arena.Join(
+      {message, " (judged as a creation: container ", changed_container, " has changed)"});
 }
 
 std::string_view ContainerDecision::RenumberedMessage(std::string_view message,
@@ -373,7 +381,7 @@ std::string_view ContainerDecision::RenumberedMessage(std::string_view message,
   std::string text(message);
   for (const ExemptContainer& container : left_out) {
     if (!base::CountWork(text.size() / base::kBytesPerUnit)) break;
-    text = WithItemBack(text, std::string(container.list), container.index);
+    text = WithRestoredIndexes(text, std::string(container.list), container.index);
   }
   return arena.CopyString(text);
 }
@@ -382,7 +390,8 @@ std::string_view ContainerDecision::RenumberedPath(std::string_view path,
                                                    base::Arena& arena) const {
   std::string text(path);
   for (const ExemptContainer& container : left_out)
-    text = WithItemBack(text, container.spec + "." + std::string(container.list), container.index);
+    text = WithRestoredIndexes(text, container.spec + "." + std::string(container.list),
+                               container.index);
   return arena.CopyString(text);
 }
 

@@ -55,7 +55,7 @@ struct ContainerDecision {
   // The containers that the chosen evaluation left out, in the object's order.
   std::vector<ExemptContainer> left_out;
   // The container whose changed image made an update be validated as a creation, if any.
-  std::string_view leaving;
+  std::string_view changed_container;
   // If an exception could not be applied, this says why, as "namespace/name: reason".
   std::string_view withheld;
 

@@ -47,7 +47,7 @@ void AddBelow(const std::string& path, base::ErrorList found, FieldErrors& error
 // which the API server reports errors.
 std::vector<NamedExpression> ValidateHook(const doc::Value& hook, const std::string& path,
                                           FieldErrors& errors) {
-  constexpr std::int64_t kMaxTimeout = 30;
+  constexpr std::int64_t kMaxHookTimeoutSeconds = 30;
   ValidateHookName(hook.StringAt("name"), Child(path, "name"), errors);
   const auto rules = doc::Items(hook, "rules");
   for (std::size_t i = 0; i < rules.size(); ++i) {
@@ -61,7 +61,7 @@ std::vector<NamedExpression> ValidateHook(const doc::Value& hook, const std::str
   ValidateOneOf(hook, "sideEffects", path, {"None", "NoneOnDryRun"}, errors);
   const doc::Value* timeout = doc::Member(hook, "timeoutSeconds");
   if (timeout != nullptr && timeout->is_int() &&
-      (timeout->as_int() < 1 || timeout->as_int() > kMaxTimeout)) {
+      (timeout->as_int() < 1 || timeout->as_int() > kMaxHookTimeoutSeconds)) {
     errors.InvalidJson(Child(path, "timeoutSeconds"), std::to_string(timeout->as_int()),
                        "the timeout value must be between 1 and 30 seconds");
   }
