@@ -89,14 +89,11 @@ def belongs(row: Row, form: str) -> bool:
     is_permissive = form.startswith("permissive ")
     if is_permissive and "admits-more" not in row["directions"]:
         return False
-    part = (
-        "common"
-        if row.get("common")
-        else "failures"
-        if is_permissive and "kyverno-fails" in row["directions"]
-        else "rows"
-    )
-    return form.endswith(part)
+    if row.get("common"):
+        return form.endswith("common")
+    if is_permissive and "kyverno-fails" in row["directions"]:
+        return form.endswith("failures")
+    return form.endswith("rows")
 
 
 def recorded_rules(rows: list[Row]) -> str:

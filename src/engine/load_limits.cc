@@ -106,9 +106,8 @@ void LoadWithinLimits(policy::FamilyLoader& loader, const policy::SourceDocument
     if (const auto cost = CheckSpecCost(document.value); !cost.ok())
       return reject(cost.error().message, cost.error().path);
   }
-  const RegexLimit limit = has_new_spec    ? kRegexesOfNewSpec
-                           : is_namespaced ? kRegexesOfNamespace
-                                           : kRegexesOfCluster;
+  RegexLimit limit = is_namespaced ? kRegexesOfNamespace : kRegexesOfCluster;
+  if (has_new_spec) limit = kRegexesOfNewSpec;
   go::RegexBudget regexes(limit.instructions);
   out.loaded = loader.Add(document, out.mode, out.arena, out.report);
   if (meter && meter->has_refused()) {

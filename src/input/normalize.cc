@@ -62,11 +62,12 @@ void Normalize(Document& document, const InputFile& file, bool is_json, base::Ar
   if (file.release_namespace.empty() || !document.namespace_name().empty()) return;
   const schema::Kind* kind = schema::TypeTable::Builtin().FindKindOf(root);
   // Without a CRD, the name is the only indication of a custom kind's scope.
-  const bool namespaced =
-      kind != nullptr ? kind->namespaced
-      : IsPolicyRole(document.role)
-          ? document.kind.starts_with("Policy") || document.kind.starts_with("Namespaced")
-          : !document.kind.starts_with("Cluster");
+  bool namespaced = !document.kind.starts_with("Cluster");
+  if (kind != nullptr) {
+    namespaced = kind->namespaced;
+  } else if (IsPolicyRole(document.role)) {
+    namespaced = document.kind.starts_with("Policy") || document.kind.starts_with("Namespaced");
+  }
   if (!namespaced) return;
   root = doc::SetAt(arena, root, doc::Path{"metadata", "namespace"},
                     Value::String(file.release_namespace))

@@ -113,7 +113,13 @@ Change DecodeChange(const Field& place, bool is_loop) {
   if (out.json_patch.text().empty()) out.json_patch = {};
   const Field loops = LoopsOf(place, is_loop);
   for (const Field& loop : ItemsOf(loops)) out.loops.push_back(DecodeChange(loop, true));
-  out.form = loops ? kLoops : out.merge ? kMerge : out.json_patch ? kJsonPatch : kNone;
+  if (loops) {
+    out.form = kLoops;
+  } else if (out.merge) {
+    out.form = kMerge;
+  } else if (out.json_patch) {
+    out.form = kJsonPatch;
+  }
   // A strategic merge puts new list items in front, so by default its loop starts at the last
   // element to keep their order.
   const std::string_view order = place.value.StringAt("order");

@@ -155,10 +155,11 @@ Effect EffectOf(const policy::ProducedObject& produced) {
   using Kind = policy::ProducedObject::Kind;
   Effect out;
   out.policy = produced.policy->name;
-  out.kind = produced.kind == Kind::kGenerated ? Effect::Kind::kGeneration
-             : produced.kind == Kind::kDeleted ? Effect::Kind::kDeletion
-                                               : Effect::Kind::kTarget;
-  if (out.kind == Effect::Kind::kDeletion) return out;
+  if (produced.kind == Kind::kDeleted) {
+    out.kind = Effect::Kind::kDeletion;
+    return out;
+  }
+  out.kind = produced.kind == Kind::kGenerated ? Effect::Kind::kGeneration : Effect::Kind::kTarget;
   out.object = produced.object.StringAt("kind");
   for (const std::string_view name : {"namespace", "name"}) {
     const Value* part = doc::LookupKeys(produced.object, {"metadata", name});

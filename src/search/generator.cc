@@ -215,7 +215,9 @@ Value Generator::Edit(const Value& parent, const Slot& slot, std::size_t depth, 
   edited_.emplace_back(step.name);
   if (depth + 1 == slot.steps.size()) {
     if (fills && old != nullptr && slot.values.empty()) return map;
-    if (!fills && Chance(old == nullptr ? 10 : slot.values.empty() ? 50 : 20))
+    std::size_t removal_percent = 10;
+    if (old != nullptr) removal_percent = slot.values.empty() ? 50 : 20;
+    if (!fills && Chance(removal_percent))
       return Chance(10) ? with(Value::Null()) : doc::WithoutEntry(arena_, map, step.name);
     return with(step.is_list ? EditList(old, slot, fills) : NewItem(slot, depth));
   }

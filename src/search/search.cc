@@ -295,9 +295,12 @@ class Search {
         (100 * doc::Items(one.parts, "cluster").size()) + recorded_lookups.open.size();
     is_new = features_.insert(~base + cluster).second || is_new;
     if (!is_new) return;
-    const std::size_t distance = !is_matched       ? kPerObjection
-                                 : objections == 0 ? 0
-                                                   : (objections * kPerObjection) + unmet;
+    std::size_t distance = 0;
+    if (!is_matched) {
+      distance = kPerObjection;
+    } else if (objections != 0) {
+      distance = (objections * kPerObjection) + unmet;
+    }
     pool.cases.push_back({one, distance, std::move(recorded_lookups.open)});
   }
 

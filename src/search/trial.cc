@@ -116,9 +116,9 @@ match::AdmissionRequest Trial::RequestOf(const Case& one, Operation operation) {
   engine::ManifestOptions options;
   options.facts.operation = operation;
   options.facts.user_info = user.Build(scratch_);
-  const Value old = operation != Operation::kUpdate ? Value()
-                    : one.old_object.is_null()      ? one.object()
-                                                    : one.old_object;
+  Value old;
+  if (operation == Operation::kUpdate)
+    old = one.old_object.is_null() ? one.object() : one.old_object;
   match::AdmissionRequest request =
       engine::RequestOf(*sides_[1]->snapshot, one.object(), old, scratch_, options).value_or({});
   const Value* roles = doc::Member(varied, "roles");
