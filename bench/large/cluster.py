@@ -16,7 +16,7 @@ from .objects import Json, encode, stamp, uid_of_copies
 from .proxy import Proxy
 
 
-def etcd_folder(api_version: str, resource: str) -> str:
+def etcd_prefix(api_version: str, resource: str) -> str:
     group = api_version.partition("/")[0]
     if group.endswith(("kyverno.io", "wgpolicyk8s.io")):
         return f"/registry/{group}/{resource}"
@@ -79,14 +79,14 @@ class Cluster:
         self.call("PUT", self.api.obj_path(document), self.get(document) | members)
 
     def refusal(self, document: Json, user: Json | None = None) -> str:
-        """The message with which a dry run fails, or nothing. Any thread."""
+        """Return the message with which a dry run is denied, or an empty string. Any thread may call this."""
         status, _, answer = server.Api().req(
             "POST", self.api.obj_path(document, False) + "?dryRun=All", document, user=user
         )
         return "" if status < 300 else " ".join(answer["message"].split())
 
     def as_stored(self, prototype: Json, awaits_status: bool = False) -> Json:
-        """With the API server's defaults and managedFields."""
+        """Return the object as the API server stores it, with its defaults and managedFields."""
         path, call = (self.api.obj_path(prototype), functools.partial(self.call, is_real=True))
         call("POST", self.api.obj_path(prototype, False) + "?fieldManager=helm", prototype)
         if "status" in prototype:
@@ -121,8 +121,8 @@ class Cluster:
                     Entry(metadata.get("labels", {}), functools.partial(text, serial)),
                 )
             return
-        folder = etcd_folder(stored["apiVersion"], resource)
-        pairs = ((f"{folder}/{one.lstrip('/')}", text(serial, False)) for one, serial in places)
+        prefix = etcd_prefix(stored["apiVersion"], resource)
+        pairs = ((f"{prefix}/{one.lstrip('/')}", text(serial, False)) for one, serial in places)
         self.store(pairs, batch=min(100, 1_000_000 // len(texts[False])) or 1)
 
     def store(self, pairs: Iterator[tuple[str, bytes]], batch: int) -> None:

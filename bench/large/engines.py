@@ -15,7 +15,7 @@ from .harness import PROJECT, SceneError, operators, parity, server, stage
 from .objects import RBAC, Json, namespace, thing, workload
 
 CHART = PROJECT / "deploy/chart"
-PORT = 9443  # of the replica that the API server calls
+PORT = 9443  # the port of the replica that the API server calls
 
 
 def read_crds(directory: pathlib.Path) -> list[Json]:
@@ -60,7 +60,7 @@ class Replica:
             return response.status, response.read().decode()
 
     def metric(self, name: str) -> list[float]:
-        """The values of all its series."""
+        """Return the values of all series of the metric."""
         series = rf"^portcullis_{name}(?:{{.*}})? (\S+)"
         return [float(value) for value in re.findall(series, self.get("/metrics")[1], re.M)]
 
@@ -79,7 +79,7 @@ class Engine(Protocol):
 
 
 class Portcullis:
-    """Runs with the arguments of the chart's container. `values` are for `helm --set`."""
+    """Runs Portcullis with the arguments of the chart's container. `values` are passed to `helm --set`."""
 
     readiness = "/readyz"
 
@@ -120,7 +120,7 @@ class Portcullis:
 
 
 class Kyverno:
-    """Calls the API server directly, so it needs real storage, and its requests are not counted."""
+    """Runs Kyverno. It calls the API server directly, so it needs real storage, and its requests are not counted."""
 
     readiness = "/health/readiness"
 

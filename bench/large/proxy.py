@@ -17,7 +17,7 @@ JSON = b"application/json"
 
 
 class Proxy(socketserver.ThreadingTCPServer):
-    """Plain HTTP on loopback. Counts by "VERB RESOURCE"; bytes are those of both bodies."""
+    """Serves plain HTTP on loopback. It counts requests and the bytes of both bodies by "VERB RESOURCE"."""
 
     daemon_threads, request_queue_size = True, 256
 
@@ -45,7 +45,7 @@ class Proxy(socketserver.ThreadingTCPServer):
         return http.client.HTTPSConnection("127.0.0.1", self.api_port, context=self.trust)
 
     def cut_watches(self) -> None:
-        """As when an API server is replaced."""
+        """Close all watch connections, as happens when an API server is replaced."""
         for connection in list(self.watches):
             with contextlib.suppress(OSError):
                 connection.shutdown(socket.SHUT_RDWR)

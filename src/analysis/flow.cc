@@ -10,7 +10,8 @@
 namespace portcullis::analysis {
 namespace {
 
-// Variables can double what flows at each step.
+// These limits keep the analysis small, because each variable of a policy can double the number of
+// possible values.
 constexpr std::size_t kMaxParts = 200;
 constexpr std::size_t kMaxTexts = 16;
 constexpr std::size_t kMaxTextSize = 4096;
@@ -32,7 +33,7 @@ void Bound(std::vector<std::string>& texts) {
   }
 }
 
-// Empty: it is not written out.
+// Returns the HOST or HOST:PORT of an HTTP(S) URL, or "" if the URL has no valid literal host.
 std::string HostOf(std::string_view url) {
   const std::string lower = go::ToLower(go::TrimSpace(url));
   if (!lower.starts_with("http://") && !lower.starts_with("https://")) return {};
@@ -45,7 +46,8 @@ std::string HostOf(std::string_view url) {
   return has_valid_port && schema::IsDns1123Subdomain(host.substr(0, colon)) ? host : "";
 }
 
-// Only a request tells whether a computed step is an index or a key; the name of the field does.
+// Returns true if the field at `path` is known by its name to be a map. That tells whether a
+// computed step of a JSON Patch path is a key or a list index.
 bool HasKeys(std::string_view path) {
   constexpr std::string_view kMaps[] = {"labels",       "annotations", "data",   "stringData",
                                         "nodeSelector", "matchLabels", "limits", "requests",
@@ -110,7 +112,7 @@ std::string Below(std::string_view path, std::string_view name) {
   return out;
 }
 
-void Tracker::Touch(Flow::Entry& entry) const {
+void Tracker::RecordRead(Flow::Entry& entry) const {
   entry.second.places.insert(place);
   if (!IsMessage(place)) entry.second.fingerprint += source;
 }
@@ -120,7 +122,7 @@ Flow Tracker::At(std::string_view path) {
   for (std::size_t end = 0; end != path.npos;) {
     end = path.find('/', end + 1);
     entry = &*rule.reads.try_emplace(std::string(path.substr(0, end))).first;
-    Touch(*entry);
+    RecordRead(*entry);
   }
   return Flow::Of(*entry);
 }
@@ -137,7 +139,7 @@ Flow Tracker::Select(const Flow& from, std::string_view name) {
       out.Add(At(name));
     } else if (path.size() < kMaxTextSize) {
       Flow::Entry& member = *rule.reads.try_emplace(Below(path, name)).first;
-      Touch(member);
+      RecordRead(member);
       out.Add(Flow::Of(member));
     }
   }
@@ -183,7 +185,7 @@ void Tracker::UseWhole(const Flow& value) const {
   for (const Flow::Nesting& nesting : value.nestings) nesting.entry->second.is_whole = true;
 }
 
-// A path has no step for an item, so what enumerates an item uses the whole list.
+// Paths have no step for a list item, so iterating over one item counts as using the whole list.
 void Tracker::Enumerate(const Flow& value, bool by_position) const {
   if (IsMessage(place)) return;
   if (value.nestings.size() == kMaxParts) rule.has_unknown_reads = true;

@@ -106,13 +106,12 @@ void LoadWithinLimits(policy::FamilyLoader& loader, const policy::SourceDocument
     if (const auto cost = CheckSpecCost(document.value); !cost.ok())
       return reject(cost.error().message, cost.error().path);
   }
-  const RegexLimit limit = has_new_spec    ? kRegexesOfNewSpec
-                           : is_namespaced ? kRegexesOfNamespace
-                                           : kRegexesOfCluster;
+  RegexLimit limit = is_namespaced ? kRegexesOfNamespace : kRegexesOfCluster;
+  if (has_new_spec) limit = kRegexesOfNewSpec;
   go::RegexBudget regexes(limit.instructions);
   out.loaded = loader.Add(document, out.mode, out.arena, out.report);
   if (meter && meter->has_refused()) {
-    out.report.errors.clear();  // they mean nothing
+    out.report.errors.clear();  // errors after an interruption are meaningless
     return reject(meter->is_out_of_memory() ? kSpecTakesTooMuchMemory
                                             : "its expressions are too complex to compile");
   }

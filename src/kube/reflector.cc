@@ -15,14 +15,15 @@ namespace {
 
 constexpr std::uint64_t kWatchSeconds = 480;     // plus jitter
 constexpr std::uint64_t kHeartbeatSeconds = 24;  // plus jitter
-constexpr std::uint64_t kBookmarksMissedAfter = 150'000;
-constexpr std::uint64_t kDeadAfter = 40'000;
-constexpr std::uint64_t kStableWatch = 5'000;  // a watch this long resets the backoff
-// No etcd is restored, and no API server started on it, in less time.
-constexpr std::uint64_t kRestart = 5'000;
+constexpr std::uint64_t kBookmarkTimeoutMilliseconds = 150'000;
+constexpr std::uint64_t kSilenceTimeoutMilliseconds = 40'000;
+constexpr std::uint64_t kStableWatchMilliseconds = 5'000;  // a watch this long resets the backoff
+// Restoring etcd and starting an API server on it takes at least this many milliseconds, so a
+// shorter gap cannot hide a restore.
+constexpr std::uint64_t kShortestRestoreMilliseconds = 5'000;
 constexpr int kGone = 410;
 
-// The failure in the Status of an ERROR event.
+// Converts the Status object of a watch's ERROR event into a failed response.
 ApiAnswer FailureOf(const doc::Value& status) {
   ApiAnswer out;
   out.status = static_cast<int>(doc::IntegerAt(status, "code", 500));
@@ -115,7 +116,8 @@ void Reflector::StartList() {
   List({});
 }
 
-// Polling a resource without objects costs next to nothing, and rarely delays anything.
+// Resources that have had objects get watches first. Polling an empty resource costs almost
+// nothing, and rarely delays anything.
 int Reflector::rank() const { return (has_had_objects_ ? 2 : 0) + (target_.is_urgent ? 1 : 0); }
 
 std::string Reflector::api_group() const { return target_.path.substr(0, target_.path.rfind('/')); }
@@ -143,7 +145,7 @@ void Reflector::List(const std::string& page) {
   if (!page.empty()) target += "&continue=" + go::QueryEscape(page);
   call_ = client_.Send({.target = target,
                         .accept = target_.metadata_only ? kMetadataListOnly : "application/json",
-                        .silence = kDeadAfter,
+                        .silence = kSilenceTimeoutMilliseconds,
                         .new_connection = std::exchange(new_connection_, false),
                         .page_bytes = page_size_.MaxBytes(limit)},
                        std::bind_front(&Reflector::OnPage, this, page, limit));
@@ -152,7 +154,8 @@ void Reflector::List(const std::string& page) {
 void Reflector::OnPage(const std::string& page, int limit, const ApiAnswer& answer) {
   if (answer.is_too_large && page_size_.Shrink(limit)) return List(page);
   const std::string next(MetadataField(answer.object, "continue"));
-  // Starting again would never end if every list takes longer than its token lasts.
+  // If the continue token has expired, go on with the one that the server offers. Starting again
+  // would never end if every list takes longer than its token lasts.
   if (answer.status == kGone && !page.empty() && !next.empty() && next != page) return List(next);
   if (!answer.ok()) return Retry(answer);
   const std::string_view version = MetadataField(answer.object, "resourceVersion");
@@ -183,27 +186,30 @@ void Reflector::Watch() {
       Query() + "watch=1&allowWatchBookmarks=true&resourceVersion=" + go::QueryEscape(version_) +
       "&timeoutSeconds=" + std::to_string(seconds);
   has_bookmarks_ = false;
-  silence_.Start(kDeadAfter);  // until the response begins
+  silence_.Start(kSilenceTimeoutMilliseconds);  // until the response begins
   scanned_ = 0;
   is_answered_ = false;
   watch_began_ = uv_now(client_.loop());
   watch_ends_ = watch_began_ + seconds * 1000;
   call_ = client_.Stream({.target = target,
                           .accept = target_.metadata_only ? kMetadataOnly : "application/json",
-                          .silence = seconds * 1000 + kDeadAfter,
+                          .silence = seconds * 1000 + kSilenceTimeoutMilliseconds,
                           .new_connection = std::exchange(new_connection_, false),
                           .is_bulk = target_.is_bulk},
                          {[this](net::HttpResponse& response) { OnEvents(response); },
                           [this](net::HttpResponse& response) { OnWatchEnd(response); }});
 }
 
-// One event on each line; the last line may be incomplete.
+// Processes the watch events that have arrived. Each line is one event, and the last line may be
+// incomplete.
 void Reflector::OnEvents(net::HttpResponse& response) {
   if (response.status != 200) return;
-  // A proxy may have held the request until a new API server was there.
-  if (!std::exchange(is_answered_, true) && uv_now(client_.loop()) - watch_began_ > kRestart)
+  // If the response began late, list again. A proxy may have held the request until a new API
+  // server had started, possibly on a restored etcd.
+  if (!std::exchange(is_answered_, true) &&
+      uv_now(client_.loop()) - watch_began_ > kShortestRestoreMilliseconds)
     return Retry({0, {}, {}});
-  if (uv_now(client_.loop()) - watch_began_ >= kStableWatch) failures_ = 0;
+  if (uv_now(client_.loop()) - watch_began_ >= kStableWatchMilliseconds) failures_ = 0;
   bool changed = SetProblem({}, 0);
   silence_.Stop();
   const std::string_view body = response.body;
@@ -228,9 +234,9 @@ void Reflector::OnEvents(net::HttpResponse& response) {
     changed = Apply(*object, type == "DELETED") || changed;
   }
   if (client_.watches().heartbeat == this) {
-    silence_.Start(kDeadAfter);
+    silence_.Start(kSilenceTimeoutMilliseconds);
   } else if (has_bookmarks_) {
-    silence_.Start(kBookmarksMissedAfter);
+    silence_.Start(kBookmarkTimeoutMilliseconds);
   }
   response.body.erase(0, at);
   if (response.body.empty()) base::ShrinkToFit(response.body);
@@ -246,7 +252,8 @@ void Reflector::StopWatching() {
   std::erase(client_.watches().all, this);
 }
 
-// The successor lists, because its watch may have failed too, without a sign.
+// Passes the heartbeat role to another reflector. That reflector lists again, because its watch may
+// also have failed without notice.
 void Reflector::HandOverHeartbeat() {
   OpenWatches& watches = client_.watches();
   if (watches.heartbeat != this) return;
@@ -257,8 +264,9 @@ void Reflector::HandOverHeartbeat() {
 void Reflector::OnWatchEnd(const net::HttpResponse& response) {
   if (response.status == 200) {
     const std::uint64_t now = uv_now(client_.loop());
-    if (now - watch_began_ >= kStableWatch) failures_ = 0;
-    const bool is_on_time = now + kRestart >= watch_ends_ && now <= watch_ends_ + kRestart;
+    if (now - watch_began_ >= kStableWatchMilliseconds) failures_ = 0;
+    const bool is_on_time = now + kShortestRestoreMilliseconds >= watch_ends_ &&
+                            now <= watch_ends_ + kShortestRestoreMilliseconds;
     if (is_on_time && response.error.empty()) return Next();
     return Retry({0, response.error, {}});
   }
@@ -269,7 +277,7 @@ void Reflector::OnWatchEnd(const net::HttpResponse& response) {
 void Reflector::Retry(const ApiAnswer& failure) {
   client_.Cancel(call_);
   StopWatching();
-  // The other connections may be lost too, without a sign.
+  // If the heartbeat has lost its connection, the other watches may have silently lost theirs too.
   if (client_.watches().heartbeat == this && failure.status == 0 && !failure.problem.empty())
     client_.watches().Distrust();
   HandOverHeartbeat();

@@ -93,13 +93,15 @@ bool Peer::needs_dns() const {
 }
 
 Peer FirstHop(const HttpRequest& request) {
-  const auto url = go::ParseUrl(!request.proxy.empty()        ? request.proxy
-                                : !request.connect_to.empty() ? "https://" + request.connect_to
-                                                              : request.url);
+  std::string hop = request.proxy;
+  if (hop.empty()) hop = request.connect_to.empty() ? request.url : "https://" + request.connect_to;
+  const auto url = go::ParseUrl(hop);
   if (!url.ok()) return {};
   Peer out{url->Hostname(), url->Port()};
-  if (out.port.empty())
-    out.port = url->scheme == "https" ? "443" : url->scheme == "http" ? "80" : "1080";
+  if (!out.port.empty()) return out;
+  out.port = "1080";  // the default port of a SOCKS proxy
+  if (url->scheme == "https") out.port = "443";
+  if (url->scheme == "http") out.port = "80";
   return out;
 }
 
@@ -107,10 +109,10 @@ void UseAddresses(const Peer& peer, const Addresses& addresses, std::chrono::mil
                   HttpRequest& request) {
   request.resolve = peer.host + ":" + peer.port + ":" + AddressList(addresses);
   // libcurl races the two address families. Within one, each address gets half of the time left.
-  constexpr std::int64_t kLongest = 10'000;
+  constexpr std::int64_t kLongestConnectMilliseconds = 10'000;
   if (addresses.size() > 1) {
-    request.connect_timeout =
-        static_cast<std::uint64_t>(std::clamp<std::int64_t>(time.count(), 1, kLongest));
+    request.connect_timeout = static_cast<std::uint64_t>(
+        std::clamp<std::int64_t>(time.count(), 1, kLongestConnectMilliseconds));
   }
 }
 
@@ -168,7 +170,7 @@ std::size_t CurlTransfer::OnBody(char* data, std::size_t /*one*/, std::size_t si
 }
 
 void CurlTransfer::Configure() {
-  constexpr long kMaxIdleSeconds = 20;  // of a pooled connection
+  constexpr long kMaxIdleSeconds = 20;  // the longest idle time of a pooled connection
   curl_easy_setopt(easy_, CURLOPT_URL, request_.url.c_str());
   curl_easy_setopt(easy_, CURLOPT_PATH_AS_IS, 1L);
   curl_easy_setopt(easy_, CURLOPT_CUSTOMREQUEST, request_.method.c_str());
@@ -203,7 +205,8 @@ void CurlTransfer::Configure() {
   curl_easy_setopt(easy_, CURLOPT_CONNECT_TO, connect_to_.get());
   if (!request_.resolve.empty()) Append(resolve_, request_.resolve);
   curl_easy_setopt(easy_, CURLOPT_RESOLVE, resolve_.get());
-  // If libcurl does resolve a name itself, removing the transfer must not wait for that.
+  // If libcurl resolves a name itself, removing the transfer must not wait for the DNS lookup to
+  // end.
   curl_easy_setopt(easy_, CURLOPT_QUICK_EXIT, 1L);
   if (request_.accepts_gzip) curl_easy_setopt(easy_, CURLOPT_ACCEPT_ENCODING, "gzip");
   if (request_.tls != nullptr) SetTls(easy_, *request_.tls);
@@ -212,22 +215,25 @@ void CurlTransfer::Configure() {
 }
 
 HttpResponse& CurlTransfer::Response() {
-  constexpr curl_off_t kLongestWait = 300;  // seconds
+  constexpr curl_off_t kLongestRetryAfterSeconds = 300;
   long status = 0;
   curl_off_t seconds = 0;
   curl_easy_getinfo(easy_, CURLINFO_RESPONSE_CODE, &status);
   curl_easy_getinfo(easy_, CURLINFO_RETRY_AFTER, &seconds);
   response_.status = static_cast<int>(status);
   response_.retry_after =
-      static_cast<std::uint64_t>(std::clamp<curl_off_t>(seconds, 0, kLongestWait)) * 1000;
+      static_cast<std::uint64_t>(std::clamp<curl_off_t>(seconds, 0, kLongestRetryAfterSeconds)) *
+      1000;
   return response_;
 }
 
-// The same text for the same problem: libcurl's own for a failed connect contains a duration.
+// Returns an error text that is always the same for the same problem. libcurl's own text for a
+// failed connection is avoided, because it contains a duration.
 std::string CurlTransfer::ErrorOf(CURLcode code) const {
   if (code == CURLE_OK) return {};
   if (code == CURLE_OPERATION_TIMEDOUT) return kIdleTimeoutError;
-  // The details can quote the proxy's URL, with its password.
+  // libcurl's detailed message is not used here, because it can quote the proxy's URL with its
+  // password.
   if (code == CURLE_COULDNT_RESOLVE_PROXY) return curl_easy_strerror(code);
   if (code != CURLE_COULDNT_CONNECT)
     return details_[0] != 0 ? details_.data() : curl_easy_strerror(code);

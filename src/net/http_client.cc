@@ -10,7 +10,7 @@
 namespace portcullis::net {
 namespace {
 
-constexpr std::uint64_t kConnectPoll = 10;
+constexpr std::uint64_t kConnectPollMilliseconds = 10;
 
 // When an address has failed, libcurl 7.88 sets no timer to try the next one. Only this deprecated
 // function advances a transfer that waits for neither a timer nor a socket.
@@ -29,7 +29,8 @@ CURLM* NewMulti() {
 
 }  // namespace
 
-// Easy handles of finished transfers. A new one takes dozens of allocations.
+// A pool of libcurl easy handles from finished transfers. Creating a new handle takes dozens of
+// allocations.
 class HttpClient::Handles {
  public:
   std::shared_ptr<CURL> Lend() {
@@ -73,9 +74,9 @@ struct HttpClient::Transfer {
   Timer idle;
   const std::shared_ptr<CURL> easy = client.handles_->Lend();
   bool has_several_addresses = false;
-  std::string name;                  // that had to be resolved, if any
-  std::string dns_error;             // why it has no address so far
-  std::optional<CurlTransfer> curl;  // once it has one
+  std::string name;                  // the host name that had to be resolved, if any
+  std::string dns_error;             // why the host has no address yet
+  std::optional<CurlTransfer> curl;  // set once the host's address is known
 };
 
 HttpClient::HttpClient(uv_loop_t* loop)
@@ -105,7 +106,7 @@ HttpClient::HttpClient(uv_loop_t* loop)
   curl_multi_setopt(multi_, CURLMOPT_SOCKETDATA, this);
   curl_multi_setopt(multi_, CURLMOPT_TIMERFUNCTION, on_timer);
   curl_multi_setopt(multi_, CURLMOPT_TIMERDATA, this);
-  // By default, the pool shrinks to four connections between two bursts.
+  // Without this setting, libcurl's pool would shrink to four connections between two bursts.
   constexpr long kBulkConnections = 16;
   curl_multi_setopt(bulk_, CURLMOPT_MAXCONNECTS, kBulkConnections);
 }
@@ -133,7 +134,7 @@ void HttpClient::Connect(Transfer& transfer) {
     const auto found = names_->Find(peer.host, /*lane=*/{}, /*patience=*/{});
     if (!found) {
       transfer.dns_error = DnsOf(peer.host) + " did not respond in time";
-      return dns_timer_.StartWithin(kConnectPoll);
+      return dns_timer_.StartWithin(kConnectPollMilliseconds);
     }
     if (!found->ok()) {
       transfer.dns_error = found->error().message;
@@ -141,7 +142,7 @@ void HttpClient::Connect(Transfer& transfer) {
     }
     UseAddresses(peer, **found, std::chrono::milliseconds(request.idle_timeout), request);
     transfer.has_several_addresses = (*found)->size() > 1;
-    if (transfer.has_several_addresses) dns_timer_.StartWithin(kConnectPoll);
+    if (transfer.has_several_addresses) dns_timer_.StartWithin(kConnectPollMilliseconds);
   }
   transfer.curl.emplace(request.is_bulk ? bulk_ : multi_, transfer.easy.get(), request,
                         [&transfer] { transfer.OnProgress(); });
@@ -156,7 +157,7 @@ void HttpClient::ConnectResolved() {
   }
   const auto is_trying = [](const auto& item) { return item.second->IsTryingAddresses(); };
   if (std::ranges::none_of(transfers_, is_trying)) return;
-  dns_timer_.StartWithin(kConnectPoll);
+  dns_timer_.StartWithin(kConnectPollMilliseconds);
   AdvanceAll(multi_);
   Drive(CURL_SOCKET_TIMEOUT, 0);
 }
@@ -190,15 +191,16 @@ void HttpClient::Drive(int socket, int events) {
   int running = 0;
   curl_multi_socket_action(multi_, socket, events, &running);
   Deliver(multi_);
-  // libuv's clock is coarser than libcurl's, which does not ask again for a timer that fired early.
+  // Restart the timer. libuv's clock is coarser than libcurl's, so a timer can fire early, and
+  // libcurl does not ask for it again.
   long milliseconds = -1;
   curl_multi_timeout(multi_, &milliseconds);
   if (milliseconds >= 0) timer_.StartWithin(static_cast<std::uint64_t>(milliseconds) + 1);
 }
 
 void HttpClient::DriveBulk() {
-  constexpr std::uint64_t kBusyPeriod = 20;
-  constexpr std::uint64_t kQuietPeriod = 250;
+  constexpr std::uint64_t kBusyPeriodMilliseconds = 20;
+  constexpr std::uint64_t kQuietPeriodMilliseconds = 250;
   int running = 0;
   curl_multi_perform(bulk_, &running);
   const auto is_busy = [this](const auto& item) {
@@ -208,7 +210,8 @@ void HttpClient::DriveBulk() {
             transfer.curl->Response().status == 0);
   };
   if (running != 0)
-    bulk_timer_.Start(std::ranges::any_of(transfers_, is_busy) ? kBusyPeriod : kQuietPeriod);
+    bulk_timer_.Start(std::ranges::any_of(transfers_, is_busy) ? kBusyPeriodMilliseconds
+                                                               : kQuietPeriodMilliseconds);
   Deliver(bulk_);
 }
 

@@ -14,8 +14,10 @@ namespace {
 constexpr std::size_t kMaxBlob = std::size_t{32} << 20;
 constexpr int kMaxReferrerPages = 100;
 
-// The specification asks for 404. Like go-containerregistry, this also accepts 400, 406 and an
-// answer that is no index. A redirect is left only if it leads to GHCR's web page.
+// Returns true if the response shows that the registry has no referrers API. The OCI specification
+// asks for 404 in that case. Like go-containerregistry, this also accepts 400, 406 and a response
+// that is not an index. A redirect gets here only if it leads to GHCR's web page, because Access
+// follows all others.
 bool LacksReferrersApi(const net::HttpResponse& response) {
   if (response.status == 200) {
     base::Arena arena;
@@ -23,7 +25,7 @@ bool LacksReferrersApi(const net::HttpResponse& response) {
            !json::Parse(response.body, arena, {.max_depth = 200}).value_or({}).is_map();
   }
   return response.status == 404 || response.status == 400 || response.status == 406 ||
-         response.status == 501 || IsMoved(response);
+         response.status == 501 || IsRedirectResponse(response);
 }
 
 base::Result<std::string> CheckedDigest(std::string_view digest) {
@@ -82,20 +84,22 @@ base::Result<std::string> Repository::GetContent(std::string_view kind,
   if (response.status != 200) return access_.Failure(path, response);
   const std::string digest = DigestOf(response.body);
   if (IsDigest(reference) && digest != reference)
-    return access_.Broken("GET " + access_.Origin() + path + ": the content has the digest " +
-                          digest);
-  client_.contents.Put(key + digest, response.body, kRemembered, response.body.size());
+    return access_.MalformedResponse("GET " + access_.Origin() + path +
+                                     ": the content has the digest " + digest);
+  client_.contents.Put(key + digest, response.body, kRegistryCacheTtl, response.body.size());
   return std::move(response.body);
 }
 
 base::Result<doc::Value> Repository::Parse(std::string_view text, std::string_view what) {
-  // Charged in advance: each value follows one of these characters.
+  // Charge the memory before parsing. The number of JSON values is estimated by counting the
+  // characters that can precede a value.
   const auto values =
       std::ranges::count_if(text, [](char c) { return c == ',' || c == ':' || c == '['; });
   PC_TRY(budget_.Charge(text.size() + static_cast<std::size_t>(values) * sizeof(doc::Value)));
   const auto parsed = json::Parse(text, arena_, {.max_depth = 200});
   if (parsed.ok() && parsed->is_map()) return *parsed;
-  return access_.Broken(std::string(what) + " from " + image_.Name() + " is not a JSON object");
+  return access_.MalformedResponse(std::string(what) + " from " + image_.Name() +
+                                   " is not a JSON object");
 }
 
 base::Result<Manifest> Repository::GetManifest(const std::string& reference) {
@@ -108,7 +112,8 @@ base::Result<Manifest> Repository::GetManifest(const std::string& reference) {
 base::Result<std::string> Repository::Resolve(const std::string& reference) {
   if (!IsDigest(reference)) {
     PC_TRY(access_.FindScheme());
-    // HEAD has no body that could explain a failure, and some registries do not answer it.
+    // If HEAD fails, fall back to GET. A HEAD response has no body that could explain the failure,
+    // and some registries do not support HEAD.
     const auto head =
         access_.Get({access_.PathOf("manifests", go::PathEscape(reference)), 0, Read::Kind::kHead});
     if (head.ok() && head->status == 200 && IsDigest(head->content_digest))
@@ -144,7 +149,7 @@ base::Result<std::vector<doc::Value>> Repository::GetReferrers(const std::string
     PC_ASSIGN(const net::Endpoint current, net::ParseEndpoint(access_.Origin() + path));
     const auto next = net::ResolveLocation(current, link);
     if (!next.ok() || next->host != current.host)
-      return access_.Broken("the list of referrers continues on another host");
+      return access_.MalformedResponse("the list of referrers continues on another host");
     path = next->url.EscapedPath() + "?" + next->url.raw_query;
   }
   return base::Error(base::ErrorCode::kTooMany, "the list of referrers has more than " +

@@ -28,7 +28,8 @@ class PermissionChecker {
 
   controllers::Gaps Check(const controllers::PolicyRequirements& needs,
                           const Generation& generation) {
-    // A lane of their own keeps the reviews from delaying the lookups of admission requests.
+    // The access reviews get their own queue (lane), so that they do not delay the lookups of
+    // admission requests.
     policy::PolicyInfo lane;
     lane.kind = "permissions";
     session_.SetPolicy(&lane);
@@ -140,7 +141,7 @@ void CheckPermissions(const doc::Value& policy, const PermissionSettings& settin
   warnings.merge(needs.warnings);
   warnings.insert(others.begin(), others.end());
   if (!settings.enabled.native_policies && controllers::AsksForNativePolicy(policy))
-    warnings.insert(controllers::LeftInForce(policy));
+    warnings.insert(controllers::StaleNativePolicyWarning(policy));
   base::Arena& arena = session.arena();
   webhooks::AddWarnings({warnings.begin(), warnings.end()}, answer, arena);
   if (gaps.refusal.empty()) return webhooks::AddWarnings(gaps.remedies, answer, arena);

@@ -11,7 +11,8 @@
 namespace portcullis::signature {
 namespace {
 
-// TS_RESP is not used: it reads the token as PKCS #7, which lacks RSA-PSS and key identifiers.
+// Parses a timestamp response or token as CMS. OpenSSL's TS_RESP is not used, because it reads the
+// token as PKCS #7, which lacks RSA-PSS and key identifiers.
 base::Result<Owned<CMS_ContentInfo>> ReadToken(std::string_view der) {
   const auto parts = FromDer(
       der, d2i_ASN1_SEQUENCE_ANY,
@@ -55,17 +56,18 @@ base::Result<Timestamp> ReadTokenInfo(CMS_ContentInfo* token, std::string_view m
   Timestamp timestamp;
   timestamp.time = *time;
   if (const TS_ACCURACY* accuracy = TS_TST_INFO_get_accuracy(info.get())) {
-    timestamp.accuracy =
+    timestamp.accuracy_seconds =
         std::clamp<long>(ASN1_INTEGER_get(TS_ACCURACY_get_seconds(accuracy)), 0, INT32_MAX);
     if (TS_ACCURACY_get_millis(accuracy) != nullptr ||
         TS_ACCURACY_get_micros(accuracy) != nullptr) {
-      ++timestamp.accuracy;
+      ++timestamp.accuracy_seconds;
     }
   }
   return timestamp;
 }
 
-// Null unless the attribute occurs once, with one value of this type.
+// Returns the value of a signed attribute. Returns null unless the attribute occurs once and has
+// exactly one value, of the ASN.1 type `type`.
 template <typename T>
 const T* SignedAttribute(const CMS_SignerInfo* signer, int nid, int type) {
   constexpr int kExactlyOne = -3;

@@ -53,7 +53,7 @@ Value PolicyOwner(const Value& object) {
 
 }  // namespace
 
-std::string NativeEssence(const Value& object) {
+std::string NativeFingerprint(const Value& object) {
   base::Arena arena;
   return std::string(PolicyOwner(object).StringAt("uid")) +
          json::ToString(WithoutDefaults(doc::MapAt(object, "spec"), arena), {.sort_keys = true});
@@ -83,10 +83,10 @@ bool NativeObjects::empty() const {
 void NativeObjects::Discover() {
   client_.Send({.target = "/apis", .accept = kube::kDiscoveryForm},
                [this](const kube::ApiAnswer& answer) {
-                 // The versions change only when the cluster is upgraded.
-                 constexpr std::uint64_t kPeriod = 300'000;
-                 constexpr std::uint64_t kAfterFailure = 5'000;
-                 timer_.Start(net::Jitter(answer.ok() ? kPeriod : kAfterFailure));
+                 // The served API versions change only when the cluster is upgraded.
+                 constexpr std::uint64_t kPeriodMilliseconds = 300'000;
+                 constexpr std::uint64_t kRetryMilliseconds = 5'000;
+                 timer_.Start(net::Jitter(answer.ok() ? kPeriodMilliseconds : kRetryMilliseconds));
                  complaints_.Tell("discovery", answer.problem);
                  Watch(kube::ApiDiscovery(answer.object));
                  has_asked_ = true;
@@ -97,11 +97,11 @@ void NativeObjects::Discover() {
 void NativeObjects::Watch(const kube::ApiDiscovery& discovery) {
   const auto keep = [this](const Value& object, const NativeObject* previous) {
     const Value owner = PolicyOwner(object);
-    NativeObject out{std::string(kube::MetadataField(object, "uid")), "", NativeEssence(object),
+    NativeObject out{std::string(kube::MetadataField(object, "uid")), "", NativeFingerprint(object),
                      uv_now(client_.loop())};
     if (owner.size() != 0)
       out.owner.append(owner.StringAt("kind")).append(" ").append(owner.StringAt("name"));
-    if (previous != nullptr && previous->uid == out.uid && previous->essence == out.essence)
+    if (previous != nullptr && previous->uid == out.uid && previous->fingerprint == out.fingerprint)
       out.since = previous->since;
     return out;
   };

@@ -8,14 +8,16 @@
 namespace portcullis::controllers {
 namespace {
 
-// API servers learn of a change when this replica does, give or take this time.
-constexpr std::uint64_t kBundleSpreads = 1'000;
-// A leader of an older release ignores claims, and must not hold up the rollout for ever.
-constexpr std::uint64_t kLongestWaitForTrust = 30'000;
+// API servers see a changed CA bundle at most this many milliseconds later than this replica does.
+constexpr std::uint64_t kBundlePropagationMilliseconds = 1'000;
+// A replica waits at most this many milliseconds for its authority to be registered. A leader of an
+// older release never registers it, and must not block the rollout forever.
+constexpr std::uint64_t kLongestWaitForTrustMilliseconds = 30'000;
 
-// The least of `authorities` that vouches for `identity`: the Lease has no room for a large bundle.
-std::string VouchingPart(const std::string& authorities, const transport::TlsIdentity& identity,
-                         const std::string& host) {
+// Returns a minimal subset of `authorities` that vouches for `identity`, because the Lease has no
+// room for a large bundle.
+std::string MinimalAuthorities(const std::string& authorities,
+                               const transport::TlsIdentity& identity, const std::string& host) {
   if (authorities.empty() || !RefusalBy(authorities, identity, host).empty()) return {};
   std::string needed;
   const std::vector<std::string_view> all = SplitCertificates(authorities);
@@ -43,8 +45,9 @@ const CertificateGate::Known& CertificateGate::Examine(const Identity& identity,
   Known& known = place->second;
   if (is_new) known.first_seen = now;
   if (known.authority.empty() && (is_new || authorities != authorities_))
-    known.authority = VouchingPart(authorities, *identity, host_);
-  // A refusal may end by itself, as for a certificate that is not valid yet.
+    known.authority = MinimalAuthorities(authorities, *identity, host_);
+  // Only a trusted certificate skips the check. A rejection may end by itself, for example if the
+  // certificate is not valid yet.
   if (known.refusal == "") return known;
   known.refusal = "";
   for (const std::string& bundle : bundles_) {
@@ -65,9 +68,9 @@ void CertificateGate::Update(const std::string& authorities, std::set<std::strin
   const Known& current = Examine(shown, authorities, now);
   const Known& newest = offered == nullptr ? current : Examine(offered, authorities, now);
   authorities_ = authorities;
-  const bool has_spread = !changed_at_ || now - *changed_at_ >= kBundleSpreads;
+  const bool has_spread = !changed_at_ || now - *changed_at_ >= kBundlePropagationMilliseconds;
   const bool is_trusted = newest.refusal == "" && has_spread;
-  const bool is_overdue = now - newest.first_seen >= kLongestWaitForTrust;
+  const bool is_overdue = now - newest.first_seen >= kLongestWaitForTrustMilliseconds;
   const bool is_old_useless = current.refusal != "" || shown->expires() <= std::time(nullptr);
   if (offered != nullptr && (is_trusted || is_old_useless)) identity_.Set(offered);
   is_open_ = is_trusted || (is_overdue && !newest.authority.empty()) ||

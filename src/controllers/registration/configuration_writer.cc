@@ -14,16 +14,18 @@ namespace {
 using doc::Value;
 using Deed = WebhookChange::Deed;
 
-// Milliseconds. The pause after a failed write doubles three times.
-constexpr std::uint64_t kFirstRetry = 1'500;
+// The pause after a failed write starts at this many milliseconds, and doubles up to three times.
+constexpr std::uint64_t kFirstRetryMilliseconds = 1'500;
 constexpr unsigned kMostDoublings = 3;
-// A platform's rules change without an event. Searches delay new policies, so they get rarer with
-// each part that they have to try.
-constexpr std::uint64_t kSearchAgainAfter = 30'000;
-constexpr std::uint64_t kSearchAgainPerPart = 1'000;
-constexpr std::uint64_t kRewriteAfter = 600'000;
+// Refused parts are retried after this many milliseconds, because no event reports that a
+// platform's rules have changed. A search delays new policies, so each omitted part lengthens the
+// interval.
+constexpr std::uint64_t kSearchAgainAfterMilliseconds = 30'000;
+constexpr std::uint64_t kSearchAgainPerPartMilliseconds = 1'000;
+constexpr std::uint64_t kRewriteAfterMilliseconds = 600'000;
 
-// Whether the API server has judged the content. It does not get that far with 401 and 404.
+// Returns true if the API server has rejected the content of the write. With status 401 or 404, it
+// has not looked at the content.
 bool RefusesContent(const kube::ApiAnswer& answer) {
   return answer.is_refused() && answer.status != 401 && !answer.is_absent();
 }
@@ -57,7 +59,7 @@ ConfigurationWriter::~ConfigurationWriter() {
   for (const auto& [name, one] : weakened_) context_.weakened.Forget("webhook " + name);
 }
 
-void ConfigurationWriter::Complain(const std::string& aspect, std::string_view problem) {
+void ConfigurationWriter::SetProblem(const std::string& aspect, std::string_view problem) {
   const std::string what = aspect + " " + watch_.path();
   context_.problems.Tell(what, problem);
   if (problem.empty()) {
@@ -69,7 +71,8 @@ void ConfigurationWriter::Complain(const std::string& aspect, std::string_view p
 
 ConfigurationWriter::Progress ConfigurationWriter::Keep(const Wish& wish) {
   if (is_writing()) return Progress::kWriting;
-  // The emergency stop does not wait for a search.
+  // A running search delays other changes, but not the emergency stop that removes the
+  // configuration.
   if (search_ && wish.state != nullptr) return Progress::kSearching;
   if (search_) {
     client_.Cancel(std::exchange(call_, 0));
@@ -94,7 +97,7 @@ void ConfigurationWriter::Adopt(const Wish& wish) {
   if (std::exchange(wish_, wish).state == wish.state) return;
   WantedConfiguration next;
   if (wish.state != nullptr) next = WantedConfiguration(wish.state, kind_, context_.fails_open);
-  // A part that has changed gets a new chance at once.
+  // An omitted part that has changed is tried again at once.
   Omissions kept = omissions_;
   std::erase_if(kept, [&](const auto& entry) {
     return next.whole().empty() ||
@@ -118,7 +121,7 @@ void ConfigurationWriter::SetOmissions(Omissions omissions) {
     problem += problem.empty() ? "" : "; ";
     problem += wanted_.Describe(part) + ": " + ConsequenceOf(part, omission);
   }
-  Complain("refused parts of", problem);
+  SetProblem("refused parts of", problem);
 }
 
 bool ConfigurationWriter::IsBlocked() const {
@@ -166,7 +169,7 @@ ConfigurationWriter::Progress ConfigurationWriter::Reconcile() {
   const std::size_t hash = std::hash<std::string>()(stored);
   if (checked_ == hash) return Progress::kDone;
   const WebhookChange change = ChangeTo(to_write_, omissions_, stored);
-  Complain("owner of", change.deed == Deed::kForeign ? "it is not managed by this server" : "");
+  SetProblem("owner of", change.deed == Deed::kForeign ? "it is not managed by this server" : "");
   if (change.deed == Deed::kForeign) return Progress::kForeign;
   if (change.deed == Deed::kNone) {
     edited_form_.reset();
@@ -174,18 +177,18 @@ ConfigurationWriter::Progress ConfigurationWriter::Reconcile() {
   }
   if (change.deed == Deed::kNone ||
       (change.deed == Deed::kReplace && edited_form_ == ManagedFields(stored, to_write_))) {
-    Complain("write", "");
+    SetProblem("write", "");
     failures_ = 0;
     checked_ = hash;
     return Progress::kDone;
   }
   intent_.reset();
-  if (change.deed == Deed::kReplace && BacksOff(stored)) return Progress::kDelayed;
+  if (change.deed == Deed::kReplace && MustYieldToOtherWriter(stored)) return Progress::kDelayed;
   Send(change, "", [this, change](const kube::ApiAnswer& answer) { OnWritten(change, answer); });
   return Progress::kWriting;
 }
 
-bool ConfigurationWriter::BacksOff(const std::string& stored) {
+bool ConfigurationWriter::MustYieldToOtherWriter(const std::string& stored) {
   OtherWriters* const other_writers = context_.other_writers;
   if (other_writers == nullptr) return false;
   std::string content = to_write_ + wish_.authorities;
@@ -217,12 +220,12 @@ void ConfigurationWriter::Send(const WebhookChange& change, std::string_view que
 
 void ConfigurationWriter::OnWritten(const WebhookChange& change, const kube::ApiAnswer& answer) {
   const bool deletes = change.deed == Deed::kDelete;
-  // Somebody else was faster: what there is now decides what is to be done.
+  // Another writer changed the object first, so it is read again before the next step is decided.
   if (answer.is_conflict() || (answer.is_absent() && change.deed != Deed::kCreate)) {
-    Complain("write", "");
+    SetProblem("write", "");
     return watch_.Refresh();
   }
-  Complain("write", answer.problem);
+  SetProblem("write", answer.problem);
   if (!answer.ok()) {
     watch_.Refresh();
     if (deletes || !RefusesContent(answer)) return Delay(answer.retry_after);
@@ -237,21 +240,21 @@ void ConfigurationWriter::OnWritten(const WebhookChange& change, const kube::Api
     context_.other_writers->Forget({WriteType::kWebhooks, watch_.path(), 0, {}});
   }
   watch_.Put(deletes ? Value() : answer.object);
-  if (!deletes) JudgeEdits(change.body, answer.object);
+  if (!deletes) FindWeakeningEdits(change.body, answer.object);
   context_.manager.election().Hurry();
 }
 
 void ConfigurationWriter::Delay(std::uint64_t retry_after) {
-  new_wish_at_ = Now() + std::max(kFirstRetry, retry_after);
-  try_again_at_ =
-      std::max(new_wish_at_, Now() + (kFirstRetry << std::min(failures_++, kMostDoublings)));
+  new_wish_at_ = Now() + std::max(kFirstRetryMilliseconds, retry_after);
+  try_again_at_ = std::max(
+      new_wish_at_, Now() + (kFirstRetryMilliseconds << std::min(failures_++, kMostDoublings)));
 }
 
 // ---- edits --------------------------------------------------------------------------------------
 
-void ConfigurationWriter::JudgeEdits(const std::string& sent, const Value& stored) {
+void ConfigurationWriter::FindWeakeningEdits(const std::string& sent, const Value& stored) {
   edited_form_ = ManagedFields(json::ToString(stored), to_write_);
-  rewrite_at_ = Now() + kRewriteAfter;
+  rewrite_at_ = Now() + kRewriteAfterMilliseconds;
   const PartialPlanner& planner = *wanted_.state()->planner;
   base::Arena arena;
   std::map<std::string, Weakened> weakened;
@@ -297,9 +300,10 @@ void ConfigurationWriter::OnDryRun(const kube::ApiAnswer& answer) {
     search_->Answer(answer.ok() ? std::nullopt : std::optional(answer.problem));
     return search_->is_running() ? SendDryRun() : EndSearch();
   }
-  // An error, or a conflict because the stored configuration has changed, says nothing about parts.
+  // An error, or a conflict with a change to the stored configuration, does not show which parts
+  // are refused, so the search is abandoned.
   search_.reset();
-  search_again_at_ = Now() + kSearchAgainAfter;
+  search_again_at_ = Now() + kSearchAgainAfterMilliseconds;
   watch_.Refresh();
   if (follows_refusal_) Delay(answer.retry_after);
   context_.manager.election().Hurry();
@@ -308,11 +312,12 @@ void ConfigurationWriter::OnDryRun(const kube::ApiAnswer& answer) {
 void ConfigurationWriter::EndSearch() {
   std::optional<Omissions> found = search_->result();
   search_.reset();
-  // The same write would be refused again.
-  const bool is_in_vain = follows_refusal_ && (!found || found->size() <= omissions_.size());
-  if (is_in_vain) Delay(0);
+  // If the search found nothing more to omit, the same write would be refused again.
+  const bool found_nothing_new = follows_refusal_ && (!found || found->size() <= omissions_.size());
+  if (found_nothing_new) Delay(0);
   if (found) {
-    // A reason may have a request ID in it, and must not cause a write of the status each time.
+    // Keep the earlier reasons. A reason may contain a request ID, and a new text would cause a new
+    // status write after every search.
     for (auto& [part, omission] : *found) {
       if (const auto old = omissions_.find(part); old != omissions_.end())
         omission.reason = old->second.reason;
@@ -320,7 +325,8 @@ void ConfigurationWriter::EndSearch() {
   }
   // If the known omissions no longer help, the next search starts without them.
   SetOmissions(std::move(found).value_or(Omissions()));
-  search_again_at_ = Now() + kSearchAgainAfter + kSearchAgainPerPart * omissions_.size();
+  search_again_at_ =
+      Now() + kSearchAgainAfterMilliseconds + kSearchAgainPerPartMilliseconds * omissions_.size();
   context_.manager.election().Hurry();
 }
 

@@ -8,12 +8,14 @@
 namespace portcullis::controllers {
 namespace {
 
-// Milliseconds. Probes start at the beats of the election, which are two seconds apart, so there is
-// one every ten seconds. With its timeout, a failure is reported after at most 25 seconds.
-constexpr std::uint64_t kProbePause = 9'000;
-constexpr std::uint64_t kProbeRetryPause = 500;
-// A new replica takes some seconds to become an endpoint of the Service.
-constexpr std::uint64_t kProbePatience = 9'000;
+// The pause between probes, in milliseconds. A probe starts only with a round of the election, and
+// rounds are two seconds apart, so there is a probe every ten seconds. Including its timeout, a
+// failure is reported after at most 25 seconds.
+constexpr std::uint64_t kProbePauseMilliseconds = 9'000;
+constexpr std::uint64_t kProbeRetryPauseMilliseconds = 500;
+// Probes must fail for this many milliseconds before that is reported, because a new replica takes
+// some seconds to become an endpoint of the Service.
+constexpr std::uint64_t kProbeGracePeriodMilliseconds = 9'000;
 
 }  // namespace
 
@@ -54,18 +56,19 @@ void WebhookProbe::OnBeat() {
            kube::CollectionPath("coordination.k8s.io", "v1", "leases", options_.ns) + "?dryRun=All",
        .method = "POST",
        .body = webhooks::ProbeLease(options_.name),
-       .silence = 35'000},  // the webhooks of others may be blocked too
+       .silence = 35'000},  // other products' webhooks may time out too
       std::bind_front(&WebhookProbe::OnAnswer, this));
 }
 
 void WebhookProbe::OnAnswer(const kube::ApiAnswer& answer) {
   call_ = 0;
-  next_at_ = Now() + std::max(kProbePause, answer.retry_after);
+  next_at_ = Now() + std::max(kProbePauseMilliseconds, answer.retry_after);
   if (webhooks::IsProbeAnswer(answer.problem, options_.name)) {
     has_logged_error_ = false;
     return SetVerdict(Verdict::kCalled);
   }
-  // A conflict with a Lease of that name comes after admission.
+  // A conflict with an existing Lease is detected after admission, so it counts like a successful
+  // dry run.
   if (!answer.ok() && !answer.is_conflict()) {
     if (!std::exchange(has_logged_error_, true)) {
       log_.Write(telemetry::Level::kWarning,
@@ -75,12 +78,12 @@ void WebhookProbe::OnAnswer(const kube::ApiAnswer& answer) {
     if (verdict_ != Verdict::kNotCalled) SetVerdict(Verdict::kUnknown);
     return;
   }
-  // The platform's edit may be what keeps the dry run from the webhook.
+  // If the platform has edited the webhook, that edit may be why the dry run did not reach it.
   if (options_.is_weakened()) return SetVerdict(Verdict::kUnknown);
   if (verdict_ == Verdict::kNotCalled) return;
   if (!unanswered_since_) unanswered_since_ = Now();
-  next_at_ = Now() + kProbeRetryPause;
-  if (Now() - *unanswered_since_ >= kProbePatience) SetVerdict(Verdict::kNotCalled);
+  next_at_ = Now() + kProbeRetryPauseMilliseconds;
+  if (Now() - *unanswered_since_ >= kProbeGracePeriodMilliseconds) SetVerdict(Verdict::kNotCalled);
 }
 
 void WebhookProbe::SetVerdict(Verdict verdict) {

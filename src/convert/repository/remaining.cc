@@ -11,7 +11,7 @@
 namespace portcullis::convert {
 namespace {
 
-// What the owner must do about a patch.
+// Says what the user must do about a Kustomize patch after the conversion.
 enum class PatchWork : std::uint8_t { kRewrite, kRewriteLabels, kRewriteLater, kNone };
 
 PatchWork WorkFor(const ClassicPatch& patch, const Inputs& inputs,
@@ -74,7 +74,8 @@ std::string HowToCopyOutput(const Inputs& inputs, const std::string& directory) 
 
 std::vector<doc::Value> NeededEntries(const input::Document& exception, const Inputs& inputs,
                                       std::span<const Conversion> conversions) {
-  // Several files may have a policy of one name, such as one for each cluster.
+  // Several files may have a policy of the same name, such as one for each cluster. An entry stays
+  // if any of them needs it.
   std::vector<doc::Value> out;
   for (const model::PolicyReference& reference :
        model::DecodeException(exception.root).references) {
@@ -96,11 +97,15 @@ std::vector<std::string> RemainingInCluster(const Inputs& inputs,
   std::vector<std::string> replaced, handed_over, patched, kept, unsafe;
   for (std::size_t i = 0; i < conversions.size(); ++i) {
     const input::Document& policy = inputs.policies()[i];
-    (!conversions[i].is_converted()      ? kept
-     : !conversions[i].hand_over.empty() ? handed_over
-     : inputs.PatchesOf(policy).empty()  ? replaced
-                                         : patched)
-        .push_back(KeyOfClassic(policy));
+    if (!conversions[i].is_converted()) {
+      kept.push_back(KeyOfClassic(policy));
+    } else if (!conversions[i].hand_over.empty()) {
+      handed_over.push_back(KeyOfClassic(policy));
+    } else if (inputs.PatchesOf(policy).empty()) {
+      replaced.push_back(KeyOfClassic(policy));
+    } else {
+      patched.push_back(KeyOfClassic(policy));
+    }
     for (const std::string& rule : conversions[i].unsafe_in_kyverno)
       unsafe.push_back(KeyOfClassic(policy) + " (rule " + rule + ")");
   }

@@ -1,5 +1,5 @@
-// Small kinds that extend or describe a cluster: APIServices, RuntimeClasses, Leases, Events, Nodes
-// and CertificateSigningRequests.
+// Validation rules for small kinds that extend or describe a cluster: APIServices, RuntimeClasses,
+// Leases, Events, Nodes and CertificateSigningRequests.
 
 #include <set>
 
@@ -83,7 +83,8 @@ constexpr Rule kLeaseRows[] = {
     {"LeaseSpec", "leaseTransitions", kIfSet, NonNegative},
 };
 
-// The fields that both API groups have, under the names of the core group.
+// Checks the fields that Events have in both the core group and events.k8s.io. The caller passes
+// the fields whose names differ between the two groups.
 void CommonEvent(const Node& event, const Node& subject, const Node& reporter, const Node& note) {
   const Node about = subject["namespace"];
   const Node own = event["metadata"]["namespace"];
@@ -106,7 +107,7 @@ void CoreEvent(const Node& event) {
   CommonEvent(event, event["involvedObject"], event["reportingComponent"], event["message"]);
 }
 
-void EventOfItsOwnGroup(const Node& event) {
+void EventsApiEvent(const Node& event) {
   CommonEvent(event, event["regarding"].Named("involvedObject"), event["reportingController"],
               event["note"].Named("message"));
   if (const Node series = event["series"]; series && !series.IsUnchanged()) {
@@ -125,7 +126,7 @@ void EventOfItsOwnGroup(const Node& event) {
   }
 }
 
-constexpr Rule kEventRows[] = {{"Event", EventOfItsOwnGroup}};
+constexpr Rule kEventRows[] = {{"Event", EventsApiEvent}};
 
 void NodeObject(const Node& node) {
   std::set<std::pair<std::string_view, std::string_view>> seen;

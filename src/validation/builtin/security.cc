@@ -1,4 +1,5 @@
-// Security contexts, host namespaces, operating systems, and the seccomp and AppArmor annotations.
+// Validation rules for security contexts, host namespaces, operating systems, and the seccomp and
+// AppArmor annotations.
 
 #include <algorithm>
 
@@ -20,7 +21,8 @@ void Escalation(const Node& context) {
     context.Invalid(Cat(kConflict, "`capabilities.Add` CAP_SYS_ADMIN"));
 }
 
-// A server without the feature resets the field.
+// Checks `procMount`. An API server without the feature gate ProcMountType resets the field, so it
+// accepts any value.
 void ProcMount(const Node& mount) {
   constexpr std::string_view kTypes = "Default Unmasked";
   if (!schema::TargetLacks("ProcMountType") && !IsOneOf(mount.Text(), kTypes))
@@ -169,10 +171,9 @@ void ProfileAgrees(const Node& profile, const Node& annotation, std::string_view
   const Node type = profile["type"];
   if (!annotation || !IsOneOf(type.Text(), "Localhost RuntimeDefault Unconfined")) return;
   const std::string_view text = annotation.Text();
-  const bool same =
-      type == "Localhost"
-          ? text.starts_with(kLocalProfile)
-          : IsOneOf(text, type == "Unconfined" ? "unconfined" : "runtime/default docker/default");
+  const bool same = (type == "Localhost" && text.starts_with(kLocalProfile)) ||
+                    (type == "Unconfined" && text == "unconfined") ||
+                    (type == "RuntimeDefault" && IsOneOf(text, "runtime/default docker/default"));
   if (!same) return type.Forbidden(Cat(module, " type in annotation and field must match"));
   const Node name = profile["localhostProfile"];
   if (type == "Localhost" && name != text.substr(kLocalProfile.size()))

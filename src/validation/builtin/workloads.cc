@@ -1,5 +1,5 @@
-// Deployments, ReplicaSets, StatefulSets, DaemonSets, ReplicationControllers and their disruption
-// budgets.
+// Validation rules for Deployments, ReplicaSets, StatefulSets, DaemonSets, ReplicationControllers
+// and PodDisruptionBudgets.
 
 #include "doc/edit.h"
 #include "go/text.h"
@@ -8,7 +8,7 @@
 namespace portcullis::validation {
 namespace {
 
-void RunsForever(const Node& spec, std::string_view controller) {
+void LongRunningPodTemplate(const Node& spec, std::string_view controller) {
   const Node pod = spec["template"]["spec"];
   if (pod["restartPolicy"] != "Always") pod["restartPolicy"].NotSupported("Always");
   if (const Node deadline = pod["activeDeadlineSeconds"])
@@ -30,7 +30,7 @@ void Workload(const Node& object) {
   if (selector && selector.IsEmpty())
     selector.Invalid("empty selector is invalid for " +
                      go::ToLower(replicas ? "Deployment" : kind.Text()));
-  RunsForever(spec, replicas ? "ReplicaSet" : kind.Text());
+  LongRunningPodTemplate(spec, replicas ? "ReplicaSet" : kind.Text());
 }
 
 void ReplicationController(const Node& spec) {
@@ -40,7 +40,7 @@ void ReplicationController(const Node& spec) {
                                                "matchLabels", labels.value())),
                     spec["template"]);
   }
-  RunsForever(spec, "ReplicationController");
+  LongRunningPodTemplate(spec, "ReplicationController");
 }
 
 void ProgressDeadline(const Node& spec) {
@@ -67,8 +67,8 @@ void DaemonSetStrategy(const Node& strategy) {
     return strategy["type"].Unnamed().NotSupported("RollingUpdate OnDelete");
   const Node unavailable = strategy["rollingUpdate"]["maxUnavailable"];
   const Node surge = strategy["rollingUpdate"]["maxSurge"];
-  CountOrShare(unavailable);
-  CountOrShare(surge);
+  CountOrPercentUpTo100(unavailable);
+  CountOrPercentUpTo100(surge);
   const bool surges = NumberOrPercent(surge) != 0;
   if (surges != (NumberOrPercent(unavailable) != 0)) return;
   if (surges) return surge.Invalid("may not be set when maxUnavailable is non-zero");
@@ -91,7 +91,8 @@ void PodManagement(const Node& policy) {
     policy.Invalid("must be 'OrderedReady' or 'Parallel'");
 }
 
-// Makes the errors of `volume` name it as the volume of this number.
+// Rewrites the paths of the errors in `volume` so that they start with
+// spec.template.spec.volumes[`number`].
 void Renumber(const Node& volume, std::size_t number) {
   if (!volume.HasErrors()) return;
   const std::string source = doc::RenderPath(volume.SourcePath());
@@ -103,12 +104,14 @@ void Renumber(const Node& volume, std::size_t number) {
   }
 }
 
-// The server validates the Pod that the controller will make. It has its own host name, and a
-// volume for each claim template, ahead of the other volumes and replacing those of the same name.
+// Adjusts a StatefulSet's errors, because the API server validates the Pod that the controller will
+// create. The controller sets that Pod's hostname and subdomain. It also adds a volume for each
+// claim template, which comes before the other volumes and replaces any volume of the same name.
 void StatefulPod(const Node& spec) {
   const Node pod = spec["template"]["spec"];
   if (schema::TargetKubernetes() < 34) {
-    // These versions leave the claims and most of the Pod to the controller.
+    // Before Kubernetes 1.34, the API server does not validate the claim templates or most of the
+    // Pod spec.
     spec["volumeClaimTemplates"].DropErrors();
     std::erase_if(spec.context().errors, [](const FieldError& error) {
       return error.source.starts_with("spec.template.spec") &&
@@ -155,7 +158,7 @@ constexpr Rule kWorkloadRows[] = {
     {"DeploymentStrategy", DeploymentStrategy},
     {"RollingUpdateDeployment", "maxSurge", kIfSet, CountOrPercent},
     {"RollingUpdateDeployment RollingUpdateStatefulSetStrategy", "maxUnavailable", kIfSet,
-     CountOrShare},
+     CountOrPercentUpTo100},
     {"ReplicaSetSpec StatefulSetSpec", "replicas minReadySeconds", kIfSet, NonNegative},
     {"DaemonSetSpec", "minReadySeconds revisionHistoryLimit", kIfSet, NonNegative},
     {"DaemonSetUpdateStrategy", DaemonSetStrategy},
@@ -179,7 +182,7 @@ constexpr Rule kControllerRows[] = {
 };
 
 constexpr Rule kDisruptionRows[] = {
-    {"PodDisruptionBudgetSpec", "minAvailable maxUnavailable", kIfSet, CountOrShare},
+    {"PodDisruptionBudgetSpec", "minAvailable maxUnavailable", kIfSet, CountOrPercentUpTo100},
     {"PodDisruptionBudgetSpec", "selector", kIfSet, Selector},
     {"PodDisruptionBudgetSpec", "unhealthyPodEvictionPolicy", kIfSet,
      "AlwaysAllow IfHealthyBudget"},

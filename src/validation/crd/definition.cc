@@ -13,7 +13,7 @@
 namespace portcullis::validation {
 namespace {
 
-void ResourceWord(const Node& name) {
+void CrdDns1035Name(const Node& name) {
   const schema::Messages messages = schema::ValidateDns1035Label(name.Text());
   if (!messages.empty()) name.Invalid(base::Join(messages, ","));
 }
@@ -26,11 +26,11 @@ void DefinedNames(const Node& names) {
     } else if (field == "kind" || field == "listKind") {
       KindName(name);
     } else {
-      ResourceWord(name);
+      CrdDns1035Name(name);
     }
   }
   for (const std::string_view list : {"shortNames", "categories"}) {
-    for (const Node& name : names[list].Each()) ResourceWord(name);
+    for (const Node& name : names[list].Each()) CrdDns1035Name(name);
   }
   if (!names["kind"].IsEmpty() && names["listKind"] == names["kind"].Text())
     names["listKind"].Invalid("kind and listKind may not be the same");
@@ -43,7 +43,8 @@ void DefinedGroup(const Node& group) {
   if (!HasPart(group.Text(), ".")) group.Invalid("should be a domain with at least one dot");
 }
 
-// Groups of the Kubernetes project need an annotation that says who approved the API.
+// Checks that a CRD in a k8s.io or kubernetes.io group has the annotation that says who approved
+// the API.
 void ApiApproval(const Node& definition) {
   constexpr std::string_view kAnnotation = "api-approved.kubernetes.io";
   const std::string group = Cat(".", definition["spec"]["group"].Text());
@@ -144,8 +145,9 @@ void SelectableFields(const Node& fields, const doc::Value& schema) {
     fields.Report(Reason::kTooMany, Cat(seen.size()), Cat("must have at most ", kMost, " items"));
 }
 
-// Calls `check` with `field` of each version, and the version. If all versions have the same value,
-// it is checked once, under the name `shared` in `spec`.
+// Calls `check` for each version of a CRD, with the version's `field` and the version itself. If
+// all versions have the same value, `check` is called only once, and errors use the path
+// `spec.<shared>`.
 template <typename Visit>
 void ForEachVersion(const Node& versions, std::string_view field, std::string_view shared,
                     const Visit& check) {
@@ -184,12 +186,13 @@ void DefinedVersions(const Node& versions) {
   for (const Node& version : versions.Each()) {
     names.insert(version["name"].Text());
     stored += version["storage"].IsTrue() ? 1 : 0;
-    ResourceWord(version["name"]);
+    CrdDns1035Name(version["name"]);
     DeprecationWarning(version);
   }
   const Node first = versions.Unnamed().Item(0).Unnamed()["name"].Named("version");
-  if (!first.IsEmpty()) ResourceWord(first);
-  // The server prints every schema here.
+  if (!first.IsEmpty()) CrdDns1035Name(first);
+  // These two errors omit the value. The API server prints all versions with their whole schemas
+  // here.
   if (names.size() != versions.Count())
     versions.Report(Reason::kInvalid, {}, "must contain unique version names");
   if (stored != 1)
@@ -199,7 +202,8 @@ void DefinedVersions(const Node& versions) {
       versions.Old()["status"]["storedVersions"].value());
   if (stored == 0 && in_storage.IsEmpty())
     in_storage.Report(Reason::kInvalid, "null", "must have at least one stored version");
-  bool is_first = in_storage.IsEmpty();  // a new CRD records its first storage version
+  // For a new CRD, the API server records only the first storage version in status.storedVersions.
+  bool is_first = in_storage.IsEmpty();
   for (const Node& version : versions.Each()) {
     if (stored < 2 || !version["storage"].IsTrue() || std::exchange(is_first, false)) continue;
     in_storage.Report(Reason::kInvalid, {},

@@ -26,8 +26,9 @@ std::span<const doc::Value> RulesOf(const schema::Schema& schema) {
              : doc::Items(*schema.constraints, "x-kubernetes-validations");
 }
 
-// The server type-checks rules when the CRD is created. Here `self` is dynamic, so that one program
-// serves every node with the same rule.
+// Returns the CEL environment for rules. The API server type-checks rules when the CRD is created.
+// Here `self` has the type `dyn`, so that one compiled program serves every schema node with the
+// same rule.
 std::shared_ptr<const cel::Env> RuleEnvironment(bool optional_old) {
   auto env = std::make_shared<cel::Env>(cel::KubernetesBase());
   env->options.homogeneous_aggregates = false;
@@ -67,7 +68,8 @@ doc::Value TypedString(const doc::Value& value, std::string_view format, base::A
     const auto time =
         go::ParseRfc3339(Cat(text, format == "date" ? "T00:00:00Z" : ""), go::TimeRules::kLenient);
     if (time) return doc::Value::Timestamp(time->seconds, time->nanos, time->offset_minutes);
-    // The format accepts a few spellings that rules cannot read, such as a lowercase "t".
+    // The schema's format check accepts a few spellings that CEL cannot parse, such as a lowercase
+    // "t". Those become CEL errors.
     if (const auto local = go::ParseTime("2006-01-02T15:04:05", text); !local.ok()) {
       return doc::Value::Error(arena.New<doc::ErrorRep>(arena.Join(
           {"Invalid ", format, " formatted string ", text, ": ", local.error().message})));
@@ -79,9 +81,11 @@ doc::Value TypedString(const doc::Value& value, std::string_view format, base::A
   return value;
 }
 
-// The value as rules see it: formats become CEL types, property names are escaped, null properties
-// are absent, and sets and map lists compare without regard to order.
-doc::Value Typed(const doc::Value& value, const schema::Schema* schema, base::Arena& arena) {
+// Converts a value into the form that CEL rules see. Strings with a format become CEL types,
+// property names are escaped, and null properties are removed. Lists of type set or map are marked
+// to compare without regard to order.
+doc::Value ToCelRuleValue(const doc::Value& value, const schema::Schema* schema,
+                          base::Arena& arena) {
   using schema::NodeKind;
   if (schema == nullptr) return value;
   if (value.is_string()) return TypedString(value, schema->format, arena);
@@ -90,14 +94,15 @@ doc::Value Typed(const doc::Value& value, const schema::Schema* schema, base::Ar
   if (value.tag() == doc::Tag::kDouble && schema->kind == NodeKind::kInteger &&
       std::abs(value.as_double()) < 0x1p53)
     return doc::Value::Int(static_cast<std::int64_t>(value.as_double()));
-  if (value.is_list() &&
-      DeclaredType(*schema) == "string") {  // passes the schema if it has a format
+  // The schema check accepts a list in place of a string that has a format, but CEL does not.
+  if (value.is_list() && DeclaredType(*schema) == "string") {
     return doc::Value::Error(
         arena.New<doc::ErrorRep>("invalid data, expected string, got []interface {}"));
   }
   if (value.is_list()) {
     doc::ListBuilder items;
-    for (const doc::Value& item : value.as_list()) items.Add(Typed(item, schema->element, arena));
+    for (const doc::Value& item : value.as_list())
+      items.Add(ToCelRuleValue(item, schema->element, arena));
     return items.Build(arena).WithFlags(
         schema->atomic() || schema->kind != NodeKind::kList ? 0 : cel::kUnorderedList);
   }
@@ -107,7 +112,7 @@ doc::Value Typed(const doc::Value& value, const schema::Schema* schema, base::Ar
     const std::string_view name = entry.key.as_string();
     const bool property = schema->kind != NodeKind::kMap;
     if (property && entry.value.is_null()) continue;
-    const doc::Value typed = Typed(entry.value, schema->Child(name), arena);
+    const doc::Value typed = ToCelRuleValue(entry.value, schema->Child(name), arena);
     fields.Set(name, typed);
     if (const std::string escaped = property ? cel::EscapeProperty(name) : "";
         !escaped.empty() && escaped != name)
@@ -116,8 +121,9 @@ doc::Value Typed(const doc::Value& value, const schema::Schema* schema, base::Ar
   return fields.Build(arena);
 }
 
-// Follows a rule's fieldPath, such as `.spec.labels['a.b']`.
-Node Blamed(Node node, const schema::Schema* schema, std::string_view field_path) {
+// Returns the node at which a failed rule is reported, by following the rule's fieldPath, such as
+// `.spec.labels['a.b']`.
+Node NodeAtFieldPath(Node node, const schema::Schema* schema, std::string_view field_path) {
   const auto path = doc::ParsePath(field_path.substr(field_path.starts_with('.') ? 1 : 0));
   if (!path.ok()) return node;
   for (const doc::PathStep& step : *path) {
@@ -135,7 +141,7 @@ std::string_view RuleTitle(const Node& rule) {
 
 void ReportRule(const Node& node, const schema::Schema& schema, const Node& rule,
                 const std::string& message) {
-  const Node blamed = Blamed(node, &schema, rule["fieldPath"].Text());
+  const Node blamed = NodeAtFieldPath(node, &schema, rule["fieldPath"].Text());
   const std::string shown = node.value().is_map() || node.value().is_list() ? "" : node.Shown();
   if (rule["reason"] == "FieldValueForbidden") return blamed.Forbidden(message);
   if (rule["reason"] == "FieldValueRequired") return blamed.Required(message);
@@ -202,8 +208,8 @@ void CelRules::Check(const Node& node, const schema::Schema& schema, const doc::
                      bool unchanged) {
   if (!node || stopped_ || RulesOf(schema).empty()) return;
   base::Arena& arena = node.context().arena;
-  const doc::Value self = Typed(node.value(), &schema, arena);
-  const doc::Value old_self = Typed(old, &schema, arena);
+  const doc::Value self = ToCelRuleValue(node.value(), &schema, arena);
+  const doc::Value old_self = ToCelRuleValue(old, &schema, arena);
   const doc::Value maybe_old =
       old.is_null() ? doc::Value::OptionalNone() : doc::Value::OptionalOf(&old_self);
   const Node typed = node.With(DeclaredType(schema));

@@ -19,18 +19,19 @@ double AsDouble(const doc::Value& number) {
   return number.is_int() ? static_cast<double>(number.as_int()) : number.as_double();
 }
 
-// With the tolerance that lets 0.3 be a multiple of 0.1.
+// Returns true if `number` is an integer, within a small tolerance so that 0.3 counts as a multiple
+// of 0.1.
 bool IsWhole(double number) {
   return std::abs(number) < 0x1p53 &&
          std::abs(number - std::round(number)) <= 1e-9 * std::abs(number);
 }
 
-void Should(const Node& node, const std::string& what) {
+void ReportKeywordViolation(const Node& node, const std::string& what) {
   node.Invalid(Cat(node.FieldPath(), " in body should ", what));
 }
 
-// The server attributes some errors to no field.
-void Unattributed(const Node& node, const std::string& detail) {
+// Reports an error with an empty field path, as the API server does for some errors.
+void ReportWithoutField(const Node& node, const std::string& detail) {
   auto& errors = node.context().errors;
   const std::size_t before = errors.size();
   node.With("").Invalid(detail);
@@ -43,7 +44,8 @@ void WrongType(const Node& node, std::string_view wanted, std::string_view found
               Cat(node.FieldPath(), " in body must be of type ", wanted, ": ", shown));
 }
 
-// The format, if it means something for the type.
+// Returns `format` if the target Kubernetes version checks it for this type, and otherwise an empty
+// string.
 std::string_view EffectiveFormat(std::string_view type, std::string_view format) {
   const int target = schema::TargetKubernetes();
   if ((target < 36 && (type == "integer" || type == "number")) ||
@@ -63,9 +65,9 @@ void NumberRange(const Node& node, std::string_view type, std::string_view forma
                 (number == std::trunc(number) && number >= -bound && number < bound)
           : format != "float" || std::abs(number) <= std::numeric_limits<float>::max();
   if (!fits)
-    Unattributed(node, Cat("Checked value must be of type ", type,
-                           format.empty() ? " (default format)" : " with format ", format, " in ",
-                           node.FieldPath()));
+    ReportWithoutField(node, Cat("Checked value must be of type ", type,
+                                 format.empty() ? " (default format)" : " with format ", format,
+                                 " in ", node.FieldPath()));
 }
 
 void TypeAndFormat(const Node& node, std::string_view type, std::string_view declared_format) {
@@ -79,7 +81,7 @@ void TypeAndFormat(const Node& node, std::string_view type, std::string_view dec
   if (value.is_number() &&
       (type == "number" || (type.starts_with("integer") && IsWhole(AsDouble(value)))))
     return;
-  // The server lets a list pass for a string that has a format.
+  // The API server accepts a list in place of a string that has a format.
   if (value.is_list() && type == "string" && !format.empty()) return;
   if (format.empty() || !node || value.is_string() || value.is_list())
     return WrongType(node, type, found);
@@ -91,18 +93,20 @@ void StringKeywords(const Node& node, const Node& keywords) {
   if (const Node most = keywords["maxLength"]; most && length > most.Int())
     return node.TooLong(static_cast<std::size_t>(most.Int()));
   if (const std::int64_t least = keywords["minLength"].Int(); length < least)
-    return Should(node, Cat("be at least ", least, " chars long"));
+    return ReportKeywordViolation(node, Cat("be at least ", least, " chars long"));
   const std::string_view pattern = keywords["pattern"].Text();
   if (pattern.empty()) return;
   const auto& regex = go::Cached(pattern);
   if (!regex.ok())
-    return Should(
+    return ReportKeywordViolation(
         node, Cat("match '", pattern, ", but pattern is invalid: ", regex.error().message, "'"));
-  if (!(*regex)->PartialMatch(node.Text())) Should(node, Cat("match '", pattern, "'"));
+  if (!(*regex)->PartialMatch(node.Text()))
+    ReportKeywordViolation(node, Cat("match '", pattern, "'"));
 }
 
 void NumberKeywords(const Node& node, const Node& keywords) {
-  // Against an integer the server cuts off a keyword's fraction.
+  // When the value is an integer, the API server truncates minimum, maximum and multipleOf to
+  // integers too.
   const auto operand = [&](std::string_view name) {
     const Node keyword = keywords[name];
     if (!keyword.value().is_number()) return keyword.With(doc::Value());
@@ -116,8 +120,8 @@ void NumberKeywords(const Node& node, const Node& keywords) {
     const bool exclusive = keywords[side < 0 ? "exclusiveMinimum" : "exclusiveMaximum"].IsTrue();
     const int order = doc::CompareNumbers(node.value(), bound.value());
     if (order == side || (order == 0 && exclusive))
-      Should(node, Cat(side < 0 ? "be greater than " : "be less than ",
-                       exclusive ? "" : "or equal to ", bound.Shown()));
+      ReportKeywordViolation(node, Cat(side < 0 ? "be greater than " : "be less than ",
+                                       exclusive ? "" : "or equal to ", bound.Shown()));
   }
   const Node factor = operand("multipleOf");
   if (!factor) return;
@@ -128,13 +132,14 @@ void NumberKeywords(const Node& node, const Node& keywords) {
   const bool divides = node.value().is_int() && factor.value().is_int()
                            ? node.Int() % factor.Int() == 0
                            : IsWhole(AsDouble(node.value()) / AsDouble(factor.value()));
-  if (!divides) Should(node, "be a multiple of " + factor.Shown());
+  if (!divides) ReportKeywordViolation(node, "be a multiple of " + factor.Shown());
 }
 
 void SizeKeywords(const Node& node, const Node& least, const Node& most, std::string_view unit) {
   const auto size = static_cast<std::int64_t>(node.Count());
   if (size < least.Int())
-    Should(node.With(doc::Value::Int(size)), Cat("have at least ", least.Int(), " ", unit));
+    ReportKeywordViolation(node.With(doc::Value::Int(size)),
+                           Cat("have at least ", least.Int(), " ", unit));
   if (most && size > most.Int()) node.TooMany(static_cast<std::size_t>(most.Int()));
 }
 
@@ -150,7 +155,8 @@ void EnumKeyword(const Node& node, std::span<const doc::Value> allowed) {
 
 int ApplyKeywords(const Node& node, const Node& keywords);
 
-// A schema below allOf, anyOf, oneOf or not. Returns how many values it reached.
+// Checks a value against a schema under allOf, anyOf, oneOf or not. Returns how many values were
+// checked, including nested ones.
 int Subschema(const Node& node, const Node& keywords) {
   if (!keywords) return 0;
   if (node) TypeAndFormat(node, keywords["type"].Text(), keywords["format"].Text());
@@ -159,7 +165,9 @@ int Subschema(const Node& node, const Node& keywords) {
 
 struct Alternatives {
   int valid = 0;
-  std::vector<FieldError> closest;  // of the first invalid one among those that reached furthest
+  // The errors of the closest invalid alternative, which is the one that checked the most values.
+  // The first wins a tie.
+  std::vector<FieldError> closest;
 };
 
 Alternatives TryEach(const Node& node, std::span<const doc::Value> schemas) {
@@ -186,7 +194,7 @@ Alternatives TryEach(const Node& node, std::span<const doc::Value> schemas) {
 void Junctors(const Node& node, const doc::Value& keywords) {
   auto& errors = node.context().errors;
   const auto must = [&](const auto&... words) {
-    Unattributed(node, Cat(go::GoQuote(node.FieldPath()), " must ", words...));
+    ReportWithoutField(node, Cat(go::GoQuote(node.FieldPath()), " must ", words...));
   };
   for (const std::string_view junctor : {"anyOf", "oneOf"}) {
     const auto schemas = doc::Items(keywords, junctor);

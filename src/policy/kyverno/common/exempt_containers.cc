@@ -24,7 +24,8 @@ constexpr std::uint8_t kUpdates = BitOf(match::Operation::kUpdate);
 constexpr std::string_view kListsOfContainers[] = {"initContainers", "containers",
                                                    "ephemeralContainers"};
 
-// Calls `visit` for each Pod spec below `value`: a map with containers. Readers bound the depth.
+// Calls `visit` for each Pod spec below `value`, which is any map with `containers`. The parsers
+// limit the depth of the recursion.
 void VisitPodSpecs(const Value& value, doc::Path& path,
                    absl::FunctionRef<void(const Value&, const doc::Path&)> visit) {
   if (value.is_map() && !doc::Items(value, "containers").empty()) return visit(value, path);
@@ -51,7 +52,7 @@ void VisitPodSpecsOf(const Value& object,
 }
 
 const ExceptionScope* FirstThatNames(const ExceptionScopes& exceptions, const Value& container) {
-  constexpr std::uint64_t kWorkOfSelector = 32;  // it parses the image
+  constexpr std::uint64_t kWorkOfSelector = 32;  // each match parses the image
   for (const ExceptionScope* exception : exceptions) {
     for (const ContainerSelector& selector : exception->containers) {
       if (!base::CountWork(kWorkOfSelector)) return nullptr;
@@ -61,7 +62,7 @@ const ExceptionScope* FirstThatNames(const ExceptionScopes& exceptions, const Va
   return nullptr;
 }
 
-// Whether `test` holds for a container of the object.
+// Returns true if `test` holds for any container of the object.
 bool HasContainer(const Value& object, absl::FunctionRef<bool(const Value&)> test) {
   bool found = false;
   VisitPodSpecsOf(object, [&](const Value& spec, const doc::Path& /*path*/) {
@@ -74,11 +75,11 @@ bool HasContainer(const Value& object, absl::FunctionRef<bool(const Value&)> tes
   return found;
 }
 
-// Gives the exception for which a container is left out, or null.
+// Returns the exception that exempts a container, or null if there is none.
 using ExceptionOfContainer = absl::FunctionRef<const ExceptionScope*(const Value&)>;
 
-// An object without its exempt containers. A Pod spec that would have no regular container left
-// stays whole, unless `may_empty`.
+// Holds an object without its exempt containers. If all regular containers of a Pod spec are
+// exempt, that spec stays unchanged, unless `may_empty` is true.
 struct Remainder {
   Remainder(const Value& whole, ExceptionOfContainer exception_of, bool may_empty,
             base::Arena& arena)
@@ -86,7 +87,7 @@ struct Remainder {
     VisitPodSpecsOf(whole, [&](const Value& spec, const doc::Path& path) {
       const std::span<const Value> regular = doc::Items(spec, "containers");
       if (std::ranges::all_of(regular, [&](const Value& one) { return exception_of(one); })) {
-        emptying = exception_of(regular.front());
+        exception_of_all_containers = exception_of(regular.front());
         if (!may_empty) return;
       }
       Value rest = spec;
@@ -113,11 +114,14 @@ struct Remainder {
 
   Value object;
   std::vector<ExemptContainer> left_out;
-  std::vector<Value> containers;             // those of `left_out`
-  const ExceptionScope* emptying = nullptr;  // it would leave no regular container
+  std::vector<Value> containers;  // the containers that `left_out` describes
+  // An exception that would leave a Pod spec without regular containers, or null.
+  const ExceptionScope* exception_of_all_containers = nullptr;
 };
 
-bool Objects(Outcome outcome) { return outcome == Outcome::kFail || outcome == Outcome::kError; }
+bool FailsOrErrs(Outcome outcome) {
+  return outcome == Outcome::kFail || outcome == Outcome::kError;
+}
 
 match::AdmissionRequest CreationOf(const Value& object, match::AdmissionRequest request) {
   request.operation = match::Operation::kCreate;
@@ -136,32 +140,36 @@ class ContainerJudge {
     }
   }
 
-  // `rejudged` makes an update count as a creation, whatever the exceptions are.
+  // Evaluates the rule as often as needed, and returns the result that counts. If `rejudged` names
+  // a container, an update is also validated as a creation, whatever the exceptions are.
   ContainerDecision Decide(absl::FunctionRef<ExceptionScopes(RequestContext&)> grant,
                            std::string_view rejudged) {
     ContainerDecision real = Record(evaluate_(context_, nullptr));
     const bool is_update = request_.object.is_map() && request_.old_object.is_map();
     const auto is_named = [&](const Value& one) { return FirstThatNames(named_, one) != nullptr; };
     const bool may_exempt =
-        !named_.empty() && (is_update || Objects(real.outcome)) &&
+        !named_.empty() && (is_update || FailsOrErrs(real.outcome)) &&
         (HasContainer(request_.object, is_named) || HasContainer(request_.old_object, is_named));
     if (!may_exempt && rejudged.empty()) return real;
-    granted_ = Inside(request_, grant);
+    granted_ = CallWithRequest(request_, grant);
     if (!is_update) return Exempt(real, request_);
-    ContainerDecision out = Objects(real.outcome) ? ExemptUpdate(real) : Tolerated(real);
+    ContainerDecision out =
+        FailsOrErrs(real.outcome) ? ExemptUpdate(real) : RecheckToleratedUpdate(real);
     if (out.outcome == Outcome::kFail) return out;
-    const std::string_view leaving = rejudged.empty() ? Leaving() : rejudged;
-    if (leaving.empty()) return out;
+    const std::string_view changed_container =
+        rejudged.empty() ? ContainerLosingExemption() : rejudged;
+    if (changed_container.empty()) return out;
     ContainerDecision created = ExemptCreation();
-    created.leaving = leaving;
-    return Objects(created.outcome) ? created : out;
+    created.changed_container = changed_container;
+    return FailsOrErrs(created.outcome) ? created : out;
   }
 
  private:
   template <typename Call>
-  std::invoke_result_t<Call, RequestContext&> Inside(match::AdmissionRequest request, Call call) {
+  std::invoke_result_t<Call, RequestContext&> CallWithRequest(match::AdmissionRequest request,
+                                                              Call call) {
     RequestContext inner(request, context_);
-    inner.observer = nullptr;  // the real request alone is shown
+    inner.observer = nullptr;  // explanations show only the real request
     inner.silences = nullptr;
     inner.may_exempt_pod_creator = context_.may_exempt_pod_creator;
     return call(inner);
@@ -175,12 +183,12 @@ class ContainerJudge {
   }
   ContainerDecision Evaluate(const match::AdmissionRequest& request,
                              const LeaveOutContainers* leave_out = nullptr) {
-    return Record(
-        Inside(request, [&](RequestContext& inner) { return evaluate_(inner, leave_out); }));
+    return Record(CallWithRequest(
+        request, [&](RequestContext& inner) { return evaluate_(inner, leave_out); }));
   }
 
-  // `now` and `before` choose the containers that the new and the old object lose. `whole` is the
-  // result with all containers, which objects.
+  // Evaluates the rule without exempt containers. `now` and `before` select the containers to
+  // remove from the new and the old object. `whole` is the failure or error with all containers.
   ContainerDecision EvaluateRest(ContainerDecision whole, const match::AdmissionRequest& request,
                                  ExceptionOfContainer now, ExceptionOfContainer before,
                                  bool may_empty) {
@@ -198,7 +206,7 @@ class ContainerJudge {
     ContainerDecision rest = Evaluate(request, &leave_out);
     const Value& subject = request.object.is_null() ? request.old_object : request.object;
     rest.left_out = Remainder(subject, now, may_empty, arena).left_out;
-    // `failurePolicy: Ignore` would admit an error.
+    // Never replace a failure with an error, which `failurePolicy: Ignore` would admit.
     if (rest.outcome != Outcome::kError || whole.outcome != Outcome::kFail) return rest;
     if (!rest.left_out.empty()) {
       whole.withheld =
@@ -208,15 +216,16 @@ class ContainerJudge {
     return whole;
   }
 
-  // `whole` is the result for the request with all its containers.
+  // Evaluates a failing request again without the containers of the granted exceptions. `whole` is
+  // the result with all containers.
   ContainerDecision Exempt(ContainerDecision whole, const match::AdmissionRequest& request) {
     const auto is_granted = [&](const Value& one) { return FirstThatNames(granted_, one); };
     const Remainder rest(request.object.is_null() ? request.old_object : request.object, is_granted,
                          /*may_empty=*/false, context_.arena);
-    if (rest.emptying != nullptr)
-      whole.withheld =
-          context_.arena.Join({rest.emptying->key, ": no regular container would remain"});
-    if (!Objects(whole.outcome) || rest.left_out.empty()) return whole;
+    if (rest.exception_of_all_containers != nullptr)
+      whole.withheld = context_.arena.Join(
+          {rest.exception_of_all_containers->key, ": no regular container would remain"});
+    if (!FailsOrErrs(whole.outcome) || rest.left_out.empty()) return whole;
     return EvaluateRest(whole, request, is_granted, is_granted, /*may_empty=*/false);
   }
 
@@ -225,21 +234,23 @@ class ContainerJudge {
     return Exempt(Evaluate(creation), creation);
   }
 
-  // The rule may tolerate the rest because the old object fails it without its containers, as when
-  // it requires them. But an old object that complies as it is has no violation to tolerate.
+  // Applies the exceptions to a failing update. Without the exempt containers, the old object may
+  // fail too, as when the rule requires them, and the rule would then tolerate the update. So if
+  // the real old object complies, the update is also validated as a creation.
   ContainerDecision ExemptUpdate(const ContainerDecision& real) {
     ContainerDecision out = Exempt(real, request_);
     if (!out.is_exempt() ||
         Evaluate(CreationOf(request_.old_object, request_)).outcome != Outcome::kPass)
       return out;
     ContainerDecision created = ExemptCreation();
-    return Objects(created.outcome) ? created : out;
+    return FailsOrErrs(created.outcome) ? created : out;
   }
 
-  // An update may pass because the old object failed too. That must not be for a container that an
-  // exception names, whether or not the exception holds for this request. Where it does not hold,
-  // the container is tolerated only while it stays as it is.
-  ContainerDecision Tolerated(const ContainerDecision& real) {
+  // Rechecks an update that may have passed only because the old object failed too. That old
+  // failure must not come from a container that an exception names, whether or not the exception
+  // applies to this request. If it does not apply, the container is tolerated only while it is
+  // unchanged.
+  ContainerDecision RecheckToleratedUpdate(const ContainerDecision& real) {
     const auto before = [&](const Value& one) { return FirstThatNames(named_, one); };
     const auto now = [&](const Value& one) {
       const ExceptionScope* granted = FirstThatNames(granted_, one);
@@ -250,16 +261,19 @@ class ContainerJudge {
     const Remainder old(request_.old_object, before, /*may_empty=*/true, context_.arena);
     if (old.left_out.empty()) return real;
     const ContainerDecision created = Evaluate(CreationOf(request_.object, request_));
-    if (!Objects(created.outcome)) return real;
-    ContainerDecision rest = EvaluateRest(created, request_, now, before, old.emptying != nullptr);
-    // Otherwise a Pod whose exception is withheld could not even lose a finalizer.
+    if (!FailsOrErrs(created.outcome)) return real;
+    ContainerDecision rest =
+        EvaluateRest(created, request_, now, before, old.exception_of_all_containers != nullptr);
+    // Keep the original result for an unchanged object. Otherwise a Pod whose exception cannot be
+    // applied could not even lose a finalizer.
     if (!rest.withheld.empty() && IsUnchanged(request_.object, request_.old_object)) return real;
-    return Objects(rest.outcome) ? rest : real;
+    return FailsOrErrs(rest.outcome) ? rest : real;
   }
 
-  // A container that an exception has named, and that gets an image which is not exempt. One that
-  // has expired, or whose conditions no longer hold, may still be why the container is running.
-  std::string_view Leaving() const {
+  // Returns the name of a container that an exception named before this update, and whose new image
+  // is not exempt. This includes exceptions that have expired or whose conditions no longer hold,
+  // because they may still be why the container is running.
+  std::string_view ContainerLosingExemption() const {
     const auto is_granted = [&](const Value& one) { return FirstThatNames(granted_, one); };
     const Remainder now(request_.object, is_granted, /*may_empty=*/false, context_.arena);
     std::string_view out;
@@ -278,12 +292,13 @@ class ContainerJudge {
   RequestContext& context_;
   const match::AdmissionRequest& request_;
   RuleEvaluator evaluate_;
-  ExceptionScopes named_;    // that cover the namespace of the request
-  ExceptionScopes granted_;  // those of them that hold for it
+  ExceptionScopes named_;    // the exceptions that cover the request's namespace
+  ExceptionScopes granted_;  // the exceptions whose conditions hold for the request
   std::size_t evaluations_ = 0;
 };
 
-// Whether `test` holds for a key anywhere in a pattern. Readers bound the depth.
+// Returns true if `test` holds for any key in the pattern. The parsers limit the depth of the
+// recursion.
 bool HasPatternKey(const Value& part, bool (*test)(const pattern::AnchoredKey&)) {
   if (part.is_list())
     return std::ranges::any_of(part.as_list(),
@@ -294,7 +309,8 @@ bool HasPatternKey(const Value& part, bool (*test)(const pattern::AnchoredKey&))
          });
 }
 
-// Whether one path into a pattern leads through both. Readers bound the depth.
+// Returns true if some path into the pattern passes through both a global anchor and a list of
+// containers. The parsers limit the depth of the recursion.
 bool JoinsGlobalAnchorAndContainers(const Value& part, bool has_anchor, bool has_containers) {
   if (has_anchor && has_containers) return true;
   if (part.is_list()) {
@@ -311,9 +327,10 @@ bool JoinsGlobalAnchorAndContainers(const Value& part, bool has_anchor, bool has
          });
 }
 
-// Adds one to each index behind `list`, as in `containers[1]` or `containers/1`, that is at least
-// `removed`.
-std::string WithItemBack(std::string_view text, const std::string& list, std::size_t removed) {
+// Corrects the indexes in `text` for an item that was removed from `list`. It adds one to each
+// index that is at least `removed`, in forms such as `containers[1]` or `containers/1`.
+std::string WithRestoredIndexes(std::string_view text, const std::string& list,
+                                std::size_t removed) {
   std::string out;
   for (std::size_t at = text.find(list); at != std::string_view::npos; at = text.find(list)) {
     const std::size_t digits = std::min(at + list.size() + 1, text.size());
@@ -351,18 +368,20 @@ std::string_view ContainerDecision::Message(std::string_view message, base::Aren
                        base::Join(left_out, ", ", &ExemptContainer::name),
                        " due to policy exception: ", arena.JoinAll(Exceptions(arena), ", ")});
   }
-  if (leaving.empty()) return message;
-  return arena.Join({message, " (judged as a creation: container ", leaving, " has changed)"});
+  if (changed_container.empty()) return message;
+  return arena.Join(
+      {message, " (judged as a creation: container ", changed_container, " has changed)"});
 }
 
 std::string_view ContainerDecision::RenumberedMessage(std::string_view message,
                                                       base::Arena& arena) const {
-  // A message does not say in a fixed way which of several templates it is about.
+  // Leave the message alone if containers were removed from several Pod templates, because it does
+  // not reliably say which template it is about.
   if (left_out.empty() || left_out.front().spec != left_out.back().spec) return message;
   std::string text(message);
   for (const ExemptContainer& container : left_out) {
     if (!base::CountWork(text.size() / base::kBytesPerUnit)) break;
-    text = WithItemBack(text, std::string(container.list), container.index);
+    text = WithRestoredIndexes(text, std::string(container.list), container.index);
   }
   return arena.CopyString(text);
 }
@@ -371,7 +390,8 @@ std::string_view ContainerDecision::RenumberedPath(std::string_view path,
                                                    base::Arena& arena) const {
   std::string text(path);
   for (const ExemptContainer& container : left_out)
-    text = WithItemBack(text, container.spec + "." + std::string(container.list), container.index);
+    text = WithRestoredIndexes(text, container.spec + "." + std::string(container.list),
+                               container.index);
   return arena.CopyString(text);
 }
 
@@ -380,7 +400,7 @@ std::string_view RejudgedContainer(const SelfService& terms,
   if (!terms.is_allowed || request.operation != match::Operation::kUpdate ||
       !request.kind.group.empty() || request.kind.kind != "Pod")
     return {};
-  // An update cannot reorder containers.
+  // An update cannot reorder a Pod's containers, so they are compared by position.
   for (const std::string_view list : kListsOfContainers) {
     const auto now = doc::Items(MapAt(request.object, "spec"), list);
     const auto before = doc::Items(MapAt(request.old_object, "spec"), list);
