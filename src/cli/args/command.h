@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_CLI_ARGS_COMMAND_H_
 #define PORTCULLIS_CLI_ARGS_COMMAND_H_
 
-// The declaration of a command: its flags, help, exit statuses and function. The parser, the help
-// and the completion scripts are made from these values. One thread.
+// These types declare a command: its flags, help, exit statuses and the function that runs it. The
+// parser, the help and the completion scripts are all made from the declarations. Not thread-safe.
 
 #include <array>
 #include <cstddef>
@@ -22,7 +22,8 @@
 
 namespace portcullis::cli {
 
-// The values that flags write to: `args`, and words that become a part of it after parsing.
+// Holds the variables in which flags store their values. Most flags write to `args` directly. The
+// other members are intermediate values, from which `args` is completed after parsing.
 struct Parsed {
   Args args;
   std::string defaulting = "on";
@@ -33,40 +34,47 @@ struct Parsed {
   bool policy_report = false;
   bool ignored_flag = false;
   std::string ignored_word;
-  std::string config;                     // a portcullis.yaml; empty: the one of the project
-  bool no_config = false;                 // read none
-  std::vector<std::string> environments;  // that are selected
-  std::string refused;                    // why the flags do not go together; empty: they do
+  // The path of --config. If it is empty, the project's portcullis.yaml is used.
+  std::string config;
+  bool no_config = false;                 // true if no portcullis.yaml is to be read
+  std::vector<std::string> environments;  // the names given to --environment
+  // The error message for an invalid combination of flags, or empty if there is no error.
+  std::string refused;
 };
 
-// Groups of flags that the help treats specially. The last two are not in `-h`.
+// The help treats these groups of flags specially. `-h` omits kKyvernoGroup and kHiddenGroup.
 inline constexpr std::string_view kOptionsGroup = "Options";
 inline constexpr std::string_view kKyvernoGroup = "For Kyverno's CLI";
 inline constexpr std::string_view kHiddenGroup;
 
-// Where the old side of `diff --since` gets a flag's value, and the files that it names.
+// `diff --since` compares an old Git revision with the working tree. This enum says from which of
+// the two the old side takes a flag's value, and the files that the flag names.
 enum class Origin : std::uint8_t {
-  // Both sides have today's. A revision must not choose credentials, programs, downloads or
-  // outputs.
+  // Both sides use the current run's value, because an old revision must not choose credentials,
+  // programs, downloads or outputs.
   kThisRun,
-  // The flag changes decisions. Unless the command line has it, it comes from the revision's
-  // portcullis.yaml. `--search` cannot show its effect, and says so if it has changed.
+  // The flag changes admission decisions. Unless it is on the command line, the old side takes it
+  // from the revision's portcullis.yaml. `--search` cannot show the flag's effect, and warns if the
+  // value has changed.
   kRevision,
-  // The same, but it changes the policies or what they look up, so `--search` shows its effect.
+  // The old side gets the value as for kRevision. But the flag changes the policies or the data
+  // that they look up, so `--search` does show its effect.
   kRevisionInSearch,
 };
 
 struct Flag {
-  // A bool or a function without a parameter makes a switch. A list makes a flag repeatable.
+  // A target receives the flag's value. With a bool or a function without parameters, the flag is a
+  // switch and takes no value. With a list, the flag may be repeated.
   using Target = std::variant<bool*, std::function<void()>, std::string*, std::vector<std::string>*,
                               int*, std::size_t*, std::optional<std::size_t>*,
                               std::function<void(const std::string&)>>;
-  // Why a word is wrong; empty if it is not.
+  // A function that checks a flag's value. It returns an error message, or "" for a valid value.
   using Problem = std::function<std::string(const std::string&)>;
 
-  // `spec` is the names and the value, as in "-r,--resource PATH...". A name without dashes is an
-  // argument. `PATH...` is split at commas, `on|off` takes only those words, and `SIZE` takes
-  // units. The target's present value is shown as the default, unless `text` names one.
+  // `spec` gives the flag's names and a placeholder for its value, as in "-r,--resource PATH...". A
+  // name without dashes declares a positional argument. Some placeholders have an effect: `PATH...`
+  // is split at commas, `on|off` accepts only those words, and `SIZE` accepts units. The help shows
+  // the target's current value as the default, unless `text` already names a default.
   Flag(std::string_view title, std::string_view spec, Target to, std::string text);
 
   Flag& Required() { return With(is_required, true); }
@@ -76,44 +84,49 @@ struct Flag {
   Flag& Check(Problem problem) { return With(check, std::move(problem)); }
   Flag& Needs(std::string_view other) { return With(needs, other); }
   Flag& Excludes(std::vector<std::string_view> others) { return With(excludes, std::move(others)); }
-  // For more words than fit into `spec`. The help lists them.
+  // Restricts the value to `words`, and lists them in the help. Use it for choices that are too
+  // many to fit into `spec`.
   Flag& OneOf(std::vector<std::string> words);
 
-  // The next four make the flag a setting (settings.h). Say them in one declaration of the flag:
-  // they hold for the flag of that name in every command.
+  // The next four methods declare how the flag relates to portcullis.yaml and to the inputs of a
+  // run (see settings.h). Call them in only one declaration of the flag, because they apply to the
+  // flag of that name in every command.
   Flag& Key(std::string_view name, project::ConfigType type, std::string_view description) {
     return With(key, project::ConfigKey{name, type, description});
   }
-  Flag& PerEnvironment() { return With(is_per_environment, true); }  // of its key
+  // Lets each environment in portcullis.yaml have its own value for the flag's key.
+  Flag& PerEnvironment() { return With(is_per_environment, true); }
   Flag& From(Origin where) { return With(origin, where); }
-  Flag& Clonable() { return With(is_clonable, true); }  // an input that may be a git URL
+  // Marks the flag as an input whose paths may be Git URLs.
+  Flag& Clonable() { return With(is_clonable, true); }
 
-  // The target's present value; empty for a function or a list, and for zero and the like.
+  // Returns the target's current value as text. Returns "" for false or zero, and if the target is
+  // a function, a list or an optional.
   std::string ValueText() const;
 
   bool is_switch() const { return target.index() < 2; }
   bool is_list() const { return std::holds_alternative<std::vector<std::string>*>(target); }
 
   std::string_view group;
-  std::string argument;            // its name, if the value may stand without a flag
-  std::vector<std::string> names;  // with dashes
+  std::string argument;            // the positional argument's name, if there is one
+  std::vector<std::string> names;  // the flag's names, with their dashes
   std::string value;
   Target target;
   std::string help;
-  std::vector<std::string> choices;  // empty: any word
-  std::string_view needs;            // a flag, or empty
+  std::vector<std::string> choices;  // the allowed values; empty allows any
+  std::string_view needs;            // another flag that is required, or empty
   std::vector<std::string_view> excludes;
   std::optional<std::pair<int, int>> range;
   Problem check;
-  std::optional<project::ConfigKey> key;  // in portcullis.yaml
-  pipeline::InputMember input = nullptr;  // set if it names files that a run reads
+  std::optional<project::ConfigKey> key;  // the flag's key in portcullis.yaml
+  pipeline::InputMember input = nullptr;  // set if the flag names files that a run reads
   Origin origin = Origin::kThisRun;
   bool is_per_environment = false;
   bool is_clonable = false;
   char joiner = '\0';
   bool is_required = false;
   bool takes_last = false;
-  bool is_given = false;  // after parsing
+  bool is_given = false;  // true if the parser has seen the flag
 
  private:
   Flag& With(auto& member, auto now) {
@@ -122,12 +135,12 @@ struct Flag {
   }
 };
 
-// Adds flags under one title of the help.
+// Adds flags that the help lists under the same title.
 class FlagGroup {
  public:
   FlagGroup(std::list<Flag>& flags, std::string_view title) : flags_(flags), title_(title) {}
   Flag& Add(std::string_view spec, Flag::Target target, std::string help) const;
-  // A flag that names files for the run to read. No output may replace them.
+  // Adds a flag that names files for the run to read. No output may overwrite those files.
   Flag& AddInput(std::string_view spec, Args& args, pipeline::InputMember member,
                  std::string help) const;
 
@@ -136,31 +149,33 @@ class FlagGroup {
   std::string_view title_;
 };
 
-// What a command takes from portcullis.yaml. Each level includes those before it.
+// Says how much of portcullis.yaml a command uses. Each level includes the levels before it.
 enum class ConfigUse : std::uint8_t {
   kNothing,
-  kVersion,       // of Kubernetes
-  kInputs,        // the keys for which the command has flags, except for the two below
-  kEnvironments,  // one run for each, and `strict`
+  kVersion,       // the Kubernetes version
+  kInputs,        // the other keys for which the command has flags, except those below
+  kEnvironments,  // `environments`, with one run for each, and `strict`
   kOutputs,
 };
 
-// What -o takes. Each level includes those before it.
+// Says which kinds of value a command accepts for -o. Each level includes the levels before it.
 enum class OutputUse : std::uint8_t {
   kFormat,
   kReportFiles,
   kObjects,  // a file or directory for mutated and generated objects
 };
 
-// Its texts are literals.
+// Describes a command. The struct does not own its texts, so they must be string literals.
 struct About {
   std::string_view name{};
   std::string_view summary{};
-  int (*run)(const Args&) = nullptr;           // null for a command that has subcommands
-  std::array<std::string_view, 4> statuses{};  // by number; empty: it is not used
+  int (*run)(const Args&) = nullptr;  // null for a command that has subcommands
+  // The meaning of each exit status, indexed by the status. An unused status has an empty text.
+  std::array<std::string_view, 4> statuses{};
   std::vector<std::string_view> examples{};
-  std::vector<std::string_view> common{};  // the flags that `-h` shows; empty: all
-  std::string_view note{};                 // a last paragraph
+  // The flags that `-h` shows. If the list is empty, `-h` shows all ordinary flags.
+  std::vector<std::string_view> common{};
+  std::string_view note{};  // the last paragraph of the help
 };
 
 struct Command : About {
@@ -172,23 +187,25 @@ struct Command : About {
   Command& Add(About about);
   FlagGroup Group(std::string_view title = kOptionsGroup) { return {flags, title}; }
 
-  // By any of its names; null if there is none.
+  // Returns the flag that has this name or alias, or null if there is none.
   const Flag* Find(std::string_view flag) const;
   bool IsGiven(std::string_view flag) const;
-  // Refuses the command line if it has one of these flags: the message is its name and `reason`.
+  // Rejects the command line if it has one of the flags in `refused`. The error message is the
+  // flag's name followed by `reason`.
   void Refuse(std::initializer_list<std::string_view> refused, std::string_view reason,
               Parsed& parsed) const;
 
-  std::string path;  // "portcullis cel eval"
+  std::string path;  // the full name, such as "portcullis cel eval"
   std::string_view heading;
   std::string_view next_heading = "Subcommands";
   std::list<Command> commands;
-  std::list<Flag> flags;             // the first is -h
-  std::vector<std::string> formats;  // of -o, the default first
+  std::list<Flag> flags;             // the first flag is always -h
+  std::vector<std::string> formats;  // the formats for -o, with the default first
   OutputUse outputs = OutputUse::kFormat;
   ConfigUse config = ConfigUse::kNothing;
-  // Runs after parsing, and only if this is the command that was given. Declaring runs for all
-  // commands, so what sets one apart from the others in `Args` belongs here.
+  // This callback runs after parsing, and only for the command that the user chose. All commands
+  // are declared on every run and share one `Args`, so set command-specific values here and not in
+  // the declaration.
   std::function<void()> finish;
 };
 

@@ -1,4 +1,4 @@
-// The layout of -h and --help, wrapped to the terminal.
+// Formats the text of -h and --help, and wraps it to the width of the terminal.
 
 #include <unistd.h>
 
@@ -16,7 +16,8 @@
 namespace portcullis::cli {
 namespace {
 
-// Help is wrapped in a pipe too, because that is usually a pager.
+// Returns the width at which to wrap the help. Piped help is wrapped too, because it usually goes
+// to a pager.
 std::size_t HelpWidth() {
   constexpr std::size_t kNarrowest = 40;
   constexpr std::size_t kUsual = 80;
@@ -35,7 +36,8 @@ class HelpPage {
     AddUsage();
     for (const Command& inner : command_.commands)
       AddEntry(inner.heading, std::string(inner.name), std::string(inner.summary), kCommandColumn);
-    // An argument may be a flag too, and is then listed twice.
+    // A positional argument that can also be given as a flag is listed both here and with the
+    // flags.
     for (const Flag& flag : command_.flags) {
       if (!flag.argument.empty()) AddEntry("Arguments", flag.argument, flag.help, column_);
     }
@@ -60,7 +62,8 @@ class HelpPage {
 
   void AddParagraph(const std::string& text) { out_ += report::Indent(text, 0, width_); }
 
-  // `name`, and `text` from `column` on. A long name has its own line.
+  // Appends an entry with `name` on the left and `text` starting at `column`. A long name gets its
+  // own line.
   void AddEntry(std::string_view title, const std::string& name, const std::string& text,
                 std::size_t column) {
     if (std::exchange(title_, title) != title) out_.append("\n").append(title).append(":\n");
@@ -88,7 +91,8 @@ class HelpPage {
     return base::Join(names) + (flag.is_switch() ? "" : " " + flag.value);
   }
 
-  // Without their aliases, and with the first sentence of their descriptions.
+  // Appends the flags that `-h` shows. It omits their aliases, and prints only the first sentence
+  // of each description.
   void AddCommonFlags() {
     std::vector<const Flag*> shown;
     for (const std::string_view name : command_.common) shown.push_back(command_.Find(name));
@@ -105,7 +109,8 @@ class HelpPage {
     }
   }
 
-  // The groups stand in the order of their first flags, and that for Kyverno's CLI last.
+  // Appends the flags that `--help` shows, group by group. Groups appear in the order of their
+  // first flags, except that the group for Kyverno's CLI comes last.
   void AddAllFlags() {
     std::vector<std::string_view> groups;
     const auto add_group = [&groups](std::string_view group) {
@@ -142,8 +147,9 @@ class HelpPage {
 
   const Command& command_;
   const std::size_t width_ = HelpWidth();
-  const std::size_t column_ = width_ < 80 ? 14 : 30;  // of the descriptions of flags
-  std::string_view title_;                            // of the last entry
+  // The column at which the descriptions of flags start.
+  const std::size_t column_ = width_ < 80 ? 14 : 30;
+  std::string_view title_;  // the last entry's section title
   std::string out_;
 };
 

@@ -21,11 +21,12 @@
 namespace portcullis::cli {
 namespace {
 
-// CLI11 takes the brackets off a word like `[a, b]` and cuts it into its parts. A blank behind such
-// words keeps them whole; WithoutMarks takes it away again.
+// Returns true for an argument such as `[a, b]`. CLI11 would remove the brackets and split it into
+// items. To prevent that, callers append a space, which WithoutMarks removes later.
 bool IsBracketed(std::string_view word) { return word.starts_with('[') && word.ends_with(']'); }
 
-// In the place of a comma in the name of a file, for a comma parts the values of an option.
+// This character temporarily replaces a comma in a file name, because the parser splits the values
+// of an option at commas.
 constexpr char kCommaInName = '\x1F';
 std::string WithMarkedCommas(std::string word) {
   const std::size_t equals = word.starts_with('-') ? word.find('=') : std::string::npos;
@@ -45,8 +46,9 @@ std::string WithoutMarks(std::string word) {
   return word;
 }
 
-// How many words a klog flag takes; 0 for other words. Kyverno accepts them on every command. They
-// are ignored, because diagnostics always go to standard error.
+// Returns how many arguments a klog flag occupies, or 0 if `word` is not a klog flag. Kyverno
+// accepts these flags on every command. Portcullis ignores them, because its diagnostics always go
+// to standard error.
 int LoggingFlagWords(std::string_view word) {
   constexpr std::string_view kSwitches[] = {"--add_dir_header",
                                             "--alsologtostderr",
@@ -65,8 +67,8 @@ int LoggingFlagWords(std::string_view word) {
   return name == word ? 2 : 1;
 }
 
-// Without Kyverno's `-v 4` and `--v=4`, the level of a log: `*verbose` tells that there was one
-// above 0, or a `-v` alone.
+// Returns the arguments without klog flags and without Kyverno's log level (`-v 4` or `--v=4`).
+// Sets `*verbose` to true for a level above 0, or for a `-v` without a level.
 std::vector<std::string> Words(int argc, char** argv, bool* verbose) {
   const auto is_number = [](std::string_view text) {
     return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
@@ -95,8 +97,8 @@ std::vector<std::string> Words(int argc, char** argv, bool* verbose) {
   return out;
 }
 
-// `-r=FILE` and `-t=true`, which Go's flags allow, as CLI11 reads them, and in its order: the first
-// word last.
+// Rewrites `-r=FILE` and `-t=true`, which Go programs accept, into the forms that CLI11
+// understands. Returns the arguments in reverse order, as CLI11 expects.
 std::vector<std::string> ForParser(const Command& command, const std::vector<std::string>& words) {
   std::vector<std::string> out;
   bool is_plain = false;
@@ -134,8 +136,9 @@ CLI::Option* AddToParser(CLI::App& app, const Flag& flag) {
   CLI::Option* option = std::visit(add, flag.target);
   if (flag.is_switch()) return option;
   option->required(flag.is_required);
-  // One value behind a flag, as Go's flags have it: `apply a.yaml -r pod.yaml b.yaml` names two
-  // policies. A flag that takes several is repeated, or has them with commas.
+  // As in Go programs, a flag consumes only one argument, so `apply a.yaml -r pod.yaml b.yaml`
+  // names two policies. To pass several values, the user repeats the flag or separates them with
+  // commas.
   if (flag.argument.empty()) option->allow_extra_args(false);
   if (flag.value.ends_with("...")) option->delimiter(',');
   if (flag.value == "SIZE") option->transform(CLI::AsSizeValue(false));
@@ -147,7 +150,8 @@ CLI::Option* AddToParser(CLI::App& app, const Flag& flag) {
   return option->transform(WithoutMarks);
 }
 
-// The same whether a default value is given or left out.
+// Returns the flag's value as text. The text is the same whether the user passes the default value
+// or omits the flag.
 std::string ValueOf(const Flag& flag, const CLI::Option& option) {
   std::string text = flag.ValueText();
   return text.empty() ? base::Join(option.results(), "\n") : text;
@@ -170,8 +174,8 @@ std::string UnknownOption(const Command& command, std::string word) {
          " --help` for all options.";
 }
 
-// The arguments that follow `-r PATH` before the next flag. A shell puts them there for `-r
-// apps/*`.
+// Returns the positional arguments between `-r PATH` and the next flag. A shell produces such
+// arguments when it expands `-r apps/*`.
 std::vector<std::string> ArgumentsAfterResources(const CLI::App& app) {
   std::vector<std::string> out;
   std::size_t position = 0;
@@ -197,14 +201,15 @@ void WarnOfNewerVersions(Args& args) {
   }
 }
 
-// One reading of a command line, with all commands declared anew.
+// Parses one command line. Each instance declares all commands anew.
 class Reading {
  public:
   enum class End : std::uint8_t { kRun, kDone, kUnknownWord, kRefused };
 
   explicit Reading(Declare declare) { declare(program_, parsed); }
 
-  // `added` are the words of the configuration. With kDone, help or the version was printed.
+  // Parses `words` together with `added`, the arguments from portcullis.yaml. Returns kDone if it
+  // has printed the help or the version.
   End Read(std::vector<std::string> words, const std::vector<std::string>& added = {}) {
     if (const End end = FindCommand(words); end != End::kRun) return end;
     words.insert(words.begin(), added.begin(), added.end());
@@ -227,10 +232,11 @@ class Reading {
     return End::kUnknownWord;
   }
 
-  // Takes the words that name the command away.
+  // Finds the command that `words` names, and removes the command's name from `words`.
   End FindCommand(std::vector<std::string>& words) {
-    std::string help;  // the word that asks for it
-    // As in Kyverno, this flag may come before the command. The command still has to accept it.
+    std::string help;  // "-h", "--help" or "help", if the user asked for help
+    // As in Kyverno, --kubeconfig may come before the command's name. It is still an error if the
+    // command has no such flag.
     std::vector<std::string> kubeconfig;
     for (; !command_->commands.empty(); words.erase(words.begin())) {
       const bool is_first = command_ == &program_;
@@ -306,7 +312,8 @@ class Reading {
   Command* command_ = &program_;
 };
 
-// Turns the remaining words into values. Returns why they contradict each other, or nothing.
+// Completes `parsed.args` from the intermediate values in `parsed`. Returns an error message if the
+// flags conflict, and otherwise "".
 std::string SettleWords(const Command& command, Parsed& parsed) {
   Args& args = parsed.args;
   args.defaulting = parsed.defaulting == "on";
@@ -323,7 +330,9 @@ std::string SettleWords(const Command& command, Parsed& parsed) {
   return problem;
 }
 
-// The command line alone was accepted, so an error lies in the configuration. It is printed.
+// Parses the command line again, with the arguments from portcullis.yaml added. Returns false after
+// printing an error. The error is attributed to portcullis.yaml, because the command line alone has
+// already been accepted.
 bool ParseWithProject(const std::vector<std::string>& words, const SettingWords& project,
                       const std::string& file, Declare declare, Parsed& parsed) {
   Reading whole(declare);
@@ -360,7 +369,8 @@ std::map<std::string, std::vector<std::string>> GivenPathsOfThisRun(const Comman
   return paths;
 }
 
-// `revision` is null, except for the old side of `diff --since`.
+// Parses the command line and adds the settings of portcullis.yaml. `revision` is null, except when
+// parsing the options for the old side of `diff --since`.
 Args ParseWords(const std::vector<std::string>& words, bool verbose, Declare declare,
                 const project::Checkout* revision) {
   Reading given(declare);
@@ -375,7 +385,7 @@ Args ParseWords(const std::vector<std::string>& words, bool verbose, Declare dec
       std::fprintf(stderr, "Run `%s --help` for the commands and options.\n", command.path.c_str());
     return nothing;
   }
-  // The configuration describes a repository, not a cluster.
+  // portcullis.yaml describes a repository, so it is not read with --cluster.
   const bool reads_config = command.config != ConfigUse::kNothing && !command.IsGiven("--cluster");
   const auto settings = std::make_shared<const Settings>(given.program());
   const ProjectWords project =
@@ -391,13 +401,15 @@ Args ParseWords(const std::vector<std::string>& words, bool verbose, Declare dec
     whole.args.settings = settings;
     for (const Settings::Input& input : settings->inputs())
       whole.args.inputs.push_back(input.member);
-    whole.args.after_resources = given.parsed.args.after_resources;  // not after an added -r
+    // Only a -r that the user typed counts here, not one that portcullis.yaml has added.
+    whole.args.after_resources = given.parsed.args.after_resources;
     whole.args.config_file = added.file;
     if (added.has_excludes) whole.args.search.exclude_folder = added.folder;
     whole.args.environment = added.environment;
     whole.args.ignores_environments = added.ignores_environments;
     whole.args.verbose = whole.args.verbose || verbose;
-    // The revision may have values for charts that this run does not render.
+    // The old revision may configure Helm values although this run renders no charts. Drop the
+    // values, because they are an error without --render.
     if (revision != nullptr && !whole.args.search.render)
       whole.args.search.helm_values = whole.args.search.helm_set = {};
     const std::string problem = SettleWords(command, whole);

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_CLI_ARGS_PARSER_H_
 #define PORTCULLIS_CLI_ARGS_PARSER_H_
 
-// What is made from the declarations of the commands: `Args`, the help and the completion scripts.
-// Only parser.cc knows CLI11. One thread.
+// These functions use the declarations of the commands to parse a command line into `Args`, and to
+// make the help and the completion scripts. Only parser.cc depends on the CLI11 library. Not
+// thread-safe.
 
 #include <string>
 #include <utility>
@@ -15,50 +16,54 @@
 
 namespace portcullis::cli {
 
-// Adds all commands to the program. Their flags point into `parsed`.
+// A function that adds all commands to `program`. Their flags point into `parsed`.
 using Declare = void (*)(Command& program, Parsed& parsed);
 
-// After help or a usage error, which are printed, the result has no function to run.
+// Parses the command line. If it prints help or a usage error instead, the result's `run` is null.
 Args ParseArgs(int argc, char** argv, Declare declare);
 
-// What `-h` prints if `is_brief`, and otherwise `--help`.
+// Returns the text of `-h` if `is_brief` is true, and otherwise the text of `--help`.
 std::string HelpText(const Command& command, bool is_brief);
 
-// For bash, zsh or fish.
+// Returns the completion script for `shell`, which is bash, zsh or fish.
 std::string CompletionScript(const Command& program, const std::string& shell);
 
-// The parts of the parser.
+// The declarations below are internal to the parser.
 
-// Settings of portcullis.yaml as the words of a command line.
+// Holds settings from portcullis.yaml, translated into command-line arguments.
 struct SettingWords {
   std::vector<std::string> words;
-  // Each option by itself, with the place in the file that an error in it gets.
+  // The same arguments, grouped by option. Each group has the option's location in portcullis.yaml,
+  // for use in error messages.
   std::vector<std::pair<std::vector<std::string>, base::Error>> options;
 };
 
-// What the project's configuration adds to a command line that was parsed: the words of all options
-// that it does not have.
+// Holds the arguments that portcullis.yaml adds to a parsed command line. Options that are already
+// on the command line are left out.
 struct ProjectWords {
-  bool ok = true;  // false: the configuration is wrong, and a message was printed
+  bool ok = true;  // False if the configuration is invalid. The error has then been printed.
   std::string file;
-  std::string folder;  // to which its patterns are relative
+  std::string folder;  // The directory to which the configuration's path patterns are relative.
   bool has_excludes = false;
-  int kubernetes = 0;    // the target, unless the command line names one
-  SettingWords own;      // for the flags of the command
-  SettingWords foreign;  // for the flags that the command does not have
+  // The configured Kubernetes minor version, or 0 if there is none or the command line gives one.
+  int kubernetes = 0;
+  SettingWords own;      // settings for which the command has flags
+  SettingWords foreign;  // settings for which the command has no flag
   std::string environment;
-  std::vector<ProjectWords> environments;  // that are to be checked, each whole
+  // The complete arguments for each environment that is to be checked.
+  std::vector<ProjectWords> environments;
   bool ignores_environments = false;
 };
-// If `revision` is not null, the keys that change decisions come from its configuration.
+// Reads portcullis.yaml and translates it into arguments for `command`. If `revision` is not null,
+// the keys that change admission decisions come from that revision's portcullis.yaml.
 ProjectWords ReadProjectWords(const Command& command, const Parsed& parsed,
                               const Settings& settings, const project::Checkout* revision);
 
-// Turns the words behind -o into formats, files and a place for mutated objects. Returns what is
-// wrong with them, or nothing.
+// Sorts the values of -o into formats, report files and a path for mutated objects. Returns an
+// error message, or "" if the values are valid.
 std::string SettleOutputs(const Command& command, Parsed& parsed);
 
-// A value as the parser takes it for one: neither commas nor brackets part it.
+// Escapes `value` so that the parser reads it as a single value, even if it has commas or brackets.
 std::string OneValue(std::string value);
 
 }  // namespace portcullis::cli

@@ -1,4 +1,4 @@
-// From portcullis.yaml to the words of a command line, once for each of its environments
+// Translates portcullis.yaml into command-line arguments, once for each of its environments
 // (docs/configuration.md).
 
 #include <algorithm>
@@ -23,7 +23,8 @@ namespace {
 using project::ConfigType;
 using project::Setting;
 
-// Lists add up; a single value, or one of the same name in a map, replaces the shared one.
+// Merges an environment's `own` settings into the `shared` ones. Lists of paths are combined, and
+// maps are merged by key. Any other value replaces the shared value.
 std::vector<Setting> WithSettings(std::vector<Setting> shared, const std::vector<Setting>& own) {
   const auto name_of = [](std::string_view value) { return value.substr(0, value.find('=')); };
   for (const Setting& setting : own) {
@@ -60,13 +61,14 @@ void AddSetting(const Setting& setting, SettingWords& out) {
 void AddWords(const Command& command, const Parsed& parsed, const std::vector<Setting>& settings,
               ProjectWords& out) {
   const auto is_given = [&command](const std::string& name) {
-    // What the command does not have needs no word either.
+    // A flag that the command lacks counts as given, so that no argument is added for it.
     return command.Find(name) == nullptr || command.IsGiven(name);
   };
   for (const Setting& setting : settings) {
     const std::string& name = setting.key->flag;
     if (command.Find(name) == nullptr) AddSetting(setting, out.foreign);
-    // Both give values, and only one of them can.
+    // --set and --values-file exclude each other, so either one on the command line overrides both
+    // settings.
     const bool is_values = name == "--set" || name == "--values-file";
     const bool has_form = parsed.table || is_given("--table") || is_given("--policy-report");
     if (name == "--output" && (has_form || command.config < ConfigUse::kOutputs)) continue;
@@ -84,7 +86,8 @@ void AddWords(const Command& command, const Parsed& parsed, const std::vector<Se
   }
 }
 
-// Empty if the command line selects only environments that there are.
+// Returns an error message if --environment names an environment that portcullis.yaml does not
+// define, and otherwise "".
 std::string UnknownEnvironment(const Parsed& parsed, const project::Config& config) {
   std::vector<std::string> names;
   names.reserve(config.environments.size());
@@ -98,7 +101,8 @@ std::string UnknownEnvironment(const Parsed& parsed, const project::Config& conf
   return {};
 }
 
-// Commands that have one world see the roots of all environments.
+// Returns the shared settings, with the `resources` of all environments added. This is for commands
+// that do not run once per environment.
 std::vector<Setting> WithAllRoots(const project::Config& config) {
   std::vector<Setting> settings = config.settings;
   for (const auto& environment : config.environments) {
@@ -128,7 +132,8 @@ project::Config ReadConfigAt(const project::Checkout& revision, const Parsed& pa
   return config;
 }
 
-// Returns `old` with those settings of `current` that a revision may not choose.
+// Returns the revision's configuration `old`, in which the settings that a revision may not choose
+// (Origin::kThisRun) are replaced by those of `current`.
 project::Config WithSettingsOfThisRun(project::Config old, const project::Config& current,
                                       const Settings& settings) {
   const auto is_of_this_run = [&settings](const Setting& setting) {

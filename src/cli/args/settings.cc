@@ -5,7 +5,7 @@
 namespace portcullis::cli {
 namespace {
 
-// Of several long names, the shortest is the one that the manual uses.
+// Returns the flag's shortest long name, which is the name that the manual uses.
 std::string PreferredName(const Flag& flag) {
   std::string preferred;
   for (const std::string& name : flag.names) {

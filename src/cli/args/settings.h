@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_CLI_ARGS_SETTINGS_H_
 #define PORTCULLIS_CLI_ARGS_SETTINGS_H_
 
-// The lists that follow from the declarations of flags: the keys of portcullis.yaml, the inputs of
-// a run, and what `diff --since` takes from the revision. Thread-safe.
+// Collects three lists from the declarations of flags: the keys of portcullis.yaml, the input files
+// of a run, and the settings that `diff --since` takes from the old revision. Thread-safe.
 
 #include <set>
 #include <span>
@@ -23,7 +23,7 @@ class Settings {
     bool is_clonable = false;
   };
 
-  // Reads the flags of the program's commands, and borrows nothing from them.
+  // Reads the flags of the program's commands. It keeps no references to the flags.
   explicit Settings(const Command& program);
   Settings(const Settings&) = delete;
   Settings& operator=(const Settings&) = delete;
@@ -38,7 +38,7 @@ class Settings {
   void AddKey(const Flag& flag);
 
   std::vector<project::ConfigKey> keys_;
-  std::set<std::string> choices_;  // to which the keys point
+  std::set<std::string> choices_;  // owns the allowed values to which `keys_` points
   std::set<std::string_view> keys_from_revision_;
   std::vector<Input> inputs_;
 };

@@ -1,4 +1,4 @@
-// What no parser of options can check.
+// Checks combinations of inputs that the flag parser cannot check.
 
 #include <algorithm>
 #include <cstdio>

@@ -12,8 +12,9 @@
 namespace portcullis::cli {
 namespace {
 
-// Whether the error is in a `generate` for a kind whose CRD is missing. The webhook takes such a
-// kind to be namespaced, but in the cluster it may know better.
+// Returns true if the error is in a `generate` rule for a kind whose CRD is missing. The webhook's
+// code then assumes that the kind is namespaced, so the error may not occur in a cluster that has
+// the CRD.
 bool DependsOnMissingCrd(const base::Error& error, const doc::Value& document,
                          const schema::TypeTable& types) {
   const auto is_unknown = [&](const model::Generation& part) {

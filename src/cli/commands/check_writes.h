@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_CLI_COMMANDS_CHECK_WRITES_H_
 #define PORTCULLIS_CLI_COMMANDS_CHECK_WRITES_H_
 
-// The part of `check` that asks the webhook's own code whether `kubectl apply` could store a policy
-// or an exception.
+// This part of `check` runs the admission webhook's own validation, to find out whether `kubectl
+// apply` could store a policy or an exception.
 
 #include "cli/commands/check_report.h"
 #include "schema/schema.h"
@@ -10,7 +10,7 @@
 
 namespace portcullis::cli {
 
-// Reports what the webhook refuses in a document that has loaded.
+// Reports the errors for which the webhook would reject a document that has loaded successfully.
 void CheckWrite(const world::PolicySource& source, const schema::TypeTable& types,
                 CheckReport& report);
 

@@ -28,7 +28,7 @@ base::Result<ConvertInstallation> InstallationOfKyverno(background::ClusterClien
   ConvertInstallation out{"Kyverno", {}, {}};
   PC_ASSIGN(out.exemptions.config,
             ConfigMapData(client, kyverno.ns, kyverno.ConfigMapName(), arena));
-  // Without a namespace, Kyverno applies no classic exceptions.
+  // Unless --exceptionNamespace is set, Kyverno applies no classic exceptions.
   const migrate::Program program = kyverno.admission().program();
   if (program.Switch("enablePolicyException", false))
     out.exception_namespaces = migrate::CommaItems(program.Flag("exceptionNamespace"));
@@ -72,7 +72,7 @@ base::Result<ConvertInstallation> ReadConvertInstallation(background::ClusterCli
   return ConvertInstallation();
 }
 
-// The apiVersion and the kind of everything that a conversion reads or could replace.
+// Returns the apiVersion and kind of each type that a conversion reads or could replace.
 std::vector<std::pair<std::string, std::string>> KindsInCluster(bool is_native) {
   std::vector<std::pair<std::string, std::string>> out = {
       {"kyverno.io/v1", "ClusterPolicy"},

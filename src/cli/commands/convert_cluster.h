@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_CLI_COMMANDS_CONVERT_CLUSTER_H_
 #define PORTCULLIS_CLI_COMMANDS_CONVERT_CLUSTER_H_
 
-// What `convert --cluster` reads from a cluster. One thread.
+// Reads the inputs of `convert --cluster` from a cluster. Not thread-safe.
 
 #include <string>
 #include <vector>
@@ -14,15 +14,19 @@
 
 namespace portcullis::cli {
 
-// The settings under which the classic policies run, which `convert --to native` must build in.
+// Holds the settings of the installed engine that runs the classic policies. `convert --to native`
+// must build these settings into the policies that it writes.
 struct ConvertInstallation {
-  std::string engine;  // "Kyverno" or "Portcullis"; empty: none was found, so these are defaults
+  // "Kyverno" or "Portcullis". If neither was found, this is empty and the other members have their
+  // defaults.
+  std::string engine;
   convert::Exemptions exemptions = {{"kube-system", "kube-node-lease"}};
-  std::vector<std::string> exception_namespaces;  // may have `*`
+  std::vector<std::string> exception_namespaces;  // may contain `*`
 };
 
-// Adds the cluster's policies, exceptions and CRDs to `inputs`. With `--to native`, it returns the
-// settings of Kyverno while that runs, and otherwise those of Portcullis. They live in `arena`.
+// Adds the cluster's policies, exceptions and CRDs to `inputs`. With `--to native`, it returns
+// Kyverno's settings if Kyverno is running, and otherwise those of Portcullis. The settings are
+// allocated in `arena`.
 ConvertInstallation ReadClusterToConvert(const Args& args, convert::Inputs& inputs,
                                          DiagnosticSink& sink, base::Arena& arena);
 

@@ -1,4 +1,4 @@
-// `convert`: classic policies, their exceptions and tests as CEL policies (docs/convert.md).
+// `convert` turns classic policies into CEL policies, with exceptions and tests (docs/convert.md).
 
 #include <unistd.h>
 
@@ -129,7 +129,8 @@ class ConvertRun {
     sink_.Advice(reason);
   }
 
-  // An exception that stays an object is still subject to the engine's setting.
+  // Returns true if the exception is to be converted. Native policies get only trusted exceptions
+  // built in. Other policies keep all of them, because the engine checks trust at run time.
   bool IsHonoured(const input::Document& exception) const {
     world::ExceptionSettings settings{args_.exception_namespaces, args_.self_service_exceptions};
     if (settings.namespaces.empty() && args_.scan.enabled)
@@ -138,7 +139,7 @@ class ConvertRun {
     return !options_.is_native || settings.Trusts(exception.namespace_name());
   }
 
-  // The comment below a policy that is not converted. Nothing of it can be applied.
+  // Returns the note for an unconverted policy. It is commented out, so no draft can be applied.
   std::string Placeholder(const input::Document& policy, const Conversion& result) const {
     std::string text = std::string(policy.kind) + " " + KeyOfClassic(policy) +
                        " is not converted: " + result.problems[0].message + "\n";
@@ -162,7 +163,7 @@ class ConvertRun {
       if (!options_.is_native || replacements_.contains(inputs_.PlaceOf(*exception)))
         ReplaceException(*exception, base::Join(made, ""));
     }
-    // A file that has nothing new is only written for a draft.
+    // A file in which nothing was converted is written only if it has a draft policy to show.
     for (std::size_t i = 0; i < conversions_.size(); ++i) {
       const input::Document& policy = inputs_.policies()[i];
       if (!conversions_[i].is_converted() &&
@@ -172,7 +173,8 @@ class ConvertRun {
     ApplyReplacements();
   }
 
-  // What stays must not name a new policy, because that would stop one that writes objects.
+  // Replaces a classic exception with `text` and the entries that classic policies still need. No
+  // kept entry may name a new policy, because that would stop a policy that writes objects.
   void ReplaceException(const input::Document& exception, std::string text) {
     const std::vector<doc::Value> needed = convert::NeededEntries(exception, inputs_, conversions_);
     const doc::Value spec = doc::MapAt(exception.root, "spec");
@@ -238,7 +240,7 @@ class ConvertRun {
     Decline("PolicyException " + KeyOfClassic(exception), reason);
   }
 
-  // One that only lists converted files lets the output directory build by itself.
+  // Copies kustomizations that only list output files, so that kustomize can build the output.
   void CopyKustomizations() {
     std::vector<Path> files = inputs_.kustomizations();
     std::ranges::sort(files, std::greater(), [](const Path& file) { return file.native().size(); });
@@ -264,7 +266,7 @@ class ConvertRun {
     }
   }
 
-  // Whether the output lacks a file on purpose, although a test names its directory.
+  // Returns true if the output omits the file on purpose, even if a test names its directory.
   bool IsLeftOut(const Path& file) const {
     const Path place = inputs_.PlaceOf(file);
     if (place.empty() || output_.Has(place)) return false;
@@ -275,7 +277,7 @@ class ConvertRun {
            (options_.is_native && std::ranges::any_of(inputs_.exceptions(), is_from));
   }
 
-  // Copies what a test names, and gives its path from the converted test.
+  // Copies a test's file or directory to the output if it can. Returns the path for the new test.
   doc::Value Carried(const input::Document& test, const doc::Value& name) {
     if (!name.is_string() || name.size() == 0) return name;
     const Path file = Path(test.input).parent_path() / name.as_string();
@@ -322,8 +324,8 @@ class ConvertRun {
     return out.Build(arena_);
   }
 
-  // `root` without the results for a declined policy, and without its file if nothing of that is
-  // written.
+  // Returns the test `root` without the expected results for `policy`, which was not converted. It
+  // also removes the paths from `policies` whose files are all omitted from the output.
   doc::Value WithoutPolicy(const input::Document& test, const doc::Value& root,
                            const input::Document& policy) {
     doc::ListBuilder files;
@@ -349,7 +351,7 @@ class ConvertRun {
       if (tests_ == before) kept.push_back(&test);
     }
     ApplyReplacements();
-    // A test that shares its file with a converted one needs its files in the output too.
+    // An unconverted test that shares a file with a converted test needs its inputs copied too.
     for (const input::Document* test : kept) {
       if (test->root.is_map() && output_.Has(inputs_.PlaceOf(*test)))
         WithFilesCarried(*test, test->root);
@@ -404,7 +406,7 @@ class ConvertRun {
     for (const doc::Value& name : doc::Items(test.root, "resources")) {
       if (!name.is_string()) continue;
       std::vector<Path> files = convert::FilesOf(test, name);
-      if (files.empty()) files.push_back(directory / name.as_string());  // Read reports it
+      if (files.empty()) files.push_back(directory / name.as_string());  // Read reports the error
       for (const Path& file : files) {
         for (const input::Document& resource : inputs_.Read(file, input::Shape::kObjects))
           wanted.resources.push_back(resource.root);
@@ -439,7 +441,7 @@ class ConvertRun {
     file.policies.merge(wanted.policies);
   }
 
-  // The file without its classic policies. A test cannot tell two versions of one name apart.
+  // Returns a file without the originals of converted policies, whose names would clash in a test.
   std::string FinalTextAt(const Path& place) const {
     std::vector<convert::Replacement> parts = replacements_.at(place);
     for (convert::Replacement& part : parts) part.keeps_original = false;
@@ -575,17 +577,17 @@ class ConvertRun {
   base::Arena arena_;
   ConvertInstallation installation_;
   std::vector<Conversion> conversions_;  // one for each policy
-  std::vector<std::string> remaining_;   // work by hand that was found on the way
+  std::vector<std::string> remaining_;   // manual steps to tell the user about
   convert::ConversionConflicts conflicts_{inputs_, remaining_};
   // The YAML that each classic exception has become, with one text for each of its policies.
   std::map<const input::Document*, std::set<std::string>> new_exceptions_;
-  std::map<Path, std::vector<convert::Replacement>> replacements_;  // by their places in the output
-  std::set<Path> patched_files_;     // the places that have both versions of a policy
-  std::size_t postponed_tests_ = 0;  // that load such a file
+  std::map<Path, std::vector<convert::Replacement>> replacements_;  // keyed by output path
+  std::set<Path> patched_files_;     // output files with both versions of a policy
+  std::size_t postponed_tests_ = 0;  // tests that load one of `patched_files_`
   bool is_written_ = false;
   std::size_t declined_ = 0;
   std::size_t tests_ = 0;
-  std::map<Path, ConvertedTestFile> test_files_;  // by their places in the output
+  std::map<Path, ConvertedTestFile> test_files_;  // keyed by output path
   std::size_t cases_passed_ = 0;
   std::size_t cases_failed_ = 0;
   std::size_t regressions_ = 0;  // failed cases that passed before

@@ -14,7 +14,7 @@ namespace {
 
 struct QuietTestRun {
   std::vector<testfile::Row> rows;
-  std::vector<std::string> errors;  // of its inputs
+  std::vector<std::string> errors;  // errors in the test's inputs
 };
 
 QuietTestRun RunTestFileQuietly(const Args& args, const std::string& path) {
@@ -34,7 +34,7 @@ std::string_view WithoutNamespacePart(std::string_view policy) {
   return policy.substr(policy.rfind('/') + 1);
 }
 
-// Whether `after` is what the case `before` has become.
+// Returns true if `after` is the converted form of the test case `before`.
 bool IsSameTestCase(const testfile::Row& before, const testfile::Row& after,
                     const ConvertedTestFile& file) {
   if (before.resource != after.resource) return false;
@@ -94,7 +94,8 @@ TestComparison CompareTests(const Args& args, const ConvertedTestFile& file) {
   const QuietTestRun after = RunTestFileQuietly(args, file.converted);
   TestComparison out;
   if (before.errors.empty()) out.regressions = after.errors;
-  // Several cases can be about one resource, and each old failure excuses only one new one.
+  // Several cases can be about the same resource, so each failure of the original test accounts for
+  // only one failure of the converted test.
   std::vector<testfile::Row> excuses = before.rows;
   std::erase_if(excuses, [](const testfile::Row& row) { return row.ok && !row.vacuous; });
   for (const testfile::Row& row : after.rows) {

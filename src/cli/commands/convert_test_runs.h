@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_CLI_COMMANDS_CONVERT_TEST_RUNS_H_
 #define PORTCULLIS_CLI_COMMANDS_CONVERT_TEST_RUNS_H_
 
-// Runs tests for `convert` as `test` does, but without a registry and without any output. One
-// thread.
+// Runs tests for `convert` as `portcullis test` does, but contacts no registry and prints nothing.
+// Not thread-safe.
 
 #include <filesystem>
 #include <functional>
@@ -16,10 +16,12 @@
 
 namespace portcullis::cli {
 
-// What `convert` will write in the place of a file: empty if nothing, and none if the file stays.
+// A function that returns the text that `convert` will write in place of a file. It returns "" if
+// the file is omitted from the output, and nullopt if the file stays as it is.
 using NewTextOf = std::function<std::optional<std::string>(const std::filesystem::path&)>;
 
-// Runs `draft` in the directory of the test `source`, before any output has been written.
+// Runs the converted test `draft` in the directory of the original test `source`. It works before
+// any output has been written.
 base::Result<std::vector<testfile::Row>> RunDraftTest(const Args& args,
                                                       const input::Document& source,
                                                       const convert::ConvertedTest& draft,
@@ -33,8 +35,9 @@ struct ConvertedTestFile {
 
 struct TestComparison {
   std::size_t passed = 0;
-  std::size_t failed_before = 0;         // cases that fail in both files
-  std::size_t checked_nothing = 0;       // cases that fail now, and passed whatever they expected
+  std::size_t failed_before = 0;  // cases that also failed before the conversion
+  // The number of cases that fail now, and that passed before only because they compared nothing.
+  std::size_t checked_nothing = 0;
   std::vector<std::string> regressions;  // the place and the reason of each other failure
 };
 

@@ -1,4 +1,4 @@
-// `create chart-values`: the values with which an installation can run the given policies
+// `create chart-values` writes the Helm values that Portcullis needs to run the given policies
 // (docs/chart-values-for-policies.md).
 
 #include <cstdio>
@@ -16,7 +16,8 @@
 namespace portcullis::cli {
 namespace {
 
-// The file to start from, or an empty text.
+// Returns the path of the values file to extend (--values), or "" if none was given. Fails if -o
+// would overwrite a different file.
 base::Result<std::string> StartingValues(const CreateArgs& args) {
   const std::vector<std::string>& given = args.options.at("values");
   if (given.size() > 1) return base::Error(base::ErrorCode::kInvalid, "--values takes one file");

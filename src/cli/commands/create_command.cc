@@ -1,4 +1,5 @@
-// `create`: the scaffolding commands of `kyverno create`, in the current schemas.
+// `create` implements the scaffolding commands of `kyverno create`, and writes objects in the
+// current API versions.
 
 #include <cstddef>
 #include <cstdint>
@@ -66,7 +67,8 @@ class Scaffold {
     return words;
   }
 
-  // The comma-separated words of each occurrence of an option.
+  // Splits each occurrence of an option at its commas. Records an error if an occurrence has fewer
+  // than `at_least` items.
   std::vector<Words> Each(const std::string& option, std::size_t at_least) {
     std::vector<Words> out;
     for (const std::string& text : args_.options.at(option)) {
@@ -107,7 +109,7 @@ class Scaffold {
     return map.Build(arena_);
   }
 
-  // Empty values are left out.
+  // Sets the field at `path`, unless the value is empty.
   void Set(Value& object, const doc::Path& path, const Value& value) {
     if (value.is_bool() || value.size() != 0)
       object = doc::SetAt(arena_, object, path, value, {.create_parents = true}).value();
@@ -181,7 +183,7 @@ class Scaffold {
     Set(root_, {"userInfo", "groups"}, List(All("group")));
   }
 
-  // One filter of --any or --all, as `resources` of a classic exception.
+  // Turns one filter of --any or --all into the `resources` block of a classic exception.
   Value Filter(const Words& words) {
     Value filter = Value::EmptyMap();
     for (const std::string& word : words) {
@@ -208,7 +210,8 @@ class Scaffold {
       error_ = "--condition needs --policy: a classic exception has no CEL";
     if (!All("any").empty() && !All("all").empty())
       error_ = "a classic exception takes either --any or --all";
-    // Any other one would end only if a controller deletes it.
+    // A classic exception without --container cannot expire by itself. It ends only when a
+    // controller deletes it.
     if (!One("expires").empty() && !IsForContainers())
       error_ =
           "--expires needs --policy or --container: give another classic exception the label "
@@ -291,7 +294,8 @@ class Scaffold {
     Append(root_, {"spec", "matchConditions"}, condition);
   }
 
-  // While it is mutated, the Pod of a controller has only a `generateName`.
+  // Returns a CEL expression that tests whether the object's name starts with `prefix`. It falls
+  // back to `generateName`, because a Pod created by a controller has no name yet during mutation.
   static std::string NamePrefixTest(std::string_view prefix) {
     const std::string name = R"(request.?name.orValue(""))";
     const std::string test = ".startsWith(" + go::GoQuote(prefix) + ")";
@@ -369,8 +373,9 @@ class Scaffold {
   std::string error_;
 };
 
-// A file is replaced only if it holds nothing but the same object. Recorded results never replace
-// reviewed ones.
+// Fails if writing `document` to `path` would overwrite anything but the same object. If `records`
+// is true, it also fails if the file has test results, because newly recorded results must not
+// replace reviewed ones.
 base::Result<void> CheckReplaceable(const std::string& path, const Value& document, bool records) {
   if (std::error_code error; !std::filesystem::is_regular_file(path, error)) return {};
   PC_ASSIGN(const std::string text, pipeline::ReadText(path));
@@ -421,8 +426,9 @@ base::Result<void> WriteScaffold(const Args& all) {
   const bool records = args.kind == "test" && document.Find("results") == nullptr &&
                        document.Find("policies") != nullptr &&
                        document.Find("resources") != nullptr;
-  std::error_code ignored;  // writing the file then fails
-  // This comes before the check, because "new/../old" leads nowhere until "new" exists.
+  std::error_code ignored;  // an error here shows up when the file is written
+  // Create the directories before checking for an existing file, because a path such as
+  // "new/../old" does not resolve until "new" exists.
   std::filesystem::create_directories(std::filesystem::path(args.output).parent_path(), ignored);
   PC_TRY(CheckReplaceable(args.output, document, records));
   if (records) {

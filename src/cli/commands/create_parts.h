@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_CLI_COMMANDS_CREATE_PARTS_H_
 #define PORTCULLIS_CLI_COMMANDS_CREATE_PARTS_H_
 
-// The parts of `create` that read or write more than one file.
+// Declares the parts of `create` that read or write more than one file.
 
 #include "base/arena.h"
 #include "base/error.h"
@@ -10,11 +10,13 @@
 
 namespace portcullis::cli {
 
-// `create policy`: writes an example and its test into a directory. Overwrites nothing.
+// Implements `create policy`: writes an example policy and its test into a directory. It never
+// overwrites a file.
 base::Result<void> WriteExamplePolicy(const CreateArgs& args);
 
-// `create test`: the test with the results that its policies give today. Beside `-o` it writes the
-// objects that they change or generate. The test stays as it is if one of its files is missing.
+// Implements `create test`: returns `test` with the results that its policies currently give. It
+// writes the mutated and generated objects next to the file of `-o`. If a file that the test names
+// is missing, it returns `test` unchanged.
 base::Result<doc::Value> WithCurrentResults(const doc::Value& test, const Args& args,
                                             base::Arena& arena);
 

@@ -1,4 +1,4 @@
-// `create policy`: working policies with their tests, to start from.
+// `create policy` writes a working example policy with its test, as a starting point for the user.
 
 #include <cstdio>
 #include <filesystem>
@@ -259,8 +259,9 @@ base::Result<void> WriteExamplePolicy(const CreateArgs& args) {
   }
   const fs::path folder = args.output.empty() ? name : args.output;
   const auto files = FilesOfExample(*example, name);
-  std::error_code ignored;  // writing reports it
-  // This comes before the check, because "new/../old" leads nowhere until "new" exists.
+  std::error_code ignored;  // an error here shows up when the files are written
+  // Create the directory before checking for existing files, because a path such as "new/../old"
+  // does not resolve until "new" exists.
   fs::create_directories(folder, ignored);
   for (const auto& [file, text] : files) {
     if (fs::exists(fs::symlink_status(folder / file, ignored)))

@@ -1,4 +1,5 @@
-// `create test`: records what the policies say today, for the author to review.
+// `create test` records the results that the policies currently give, for the test's author to
+// review.
 
 #include <algorithm>
 #include <cstdio>
@@ -22,7 +23,8 @@ namespace {
 
 using doc::Value;
 
-// The resources for which one entry of `results` holds.
+// Holds one entry of a test's `results`, without the list of resources. Resources for which these
+// fields are equal share an entry.
 struct RecordedResult {
   std::string policy, policy_kind, rule, kind, result, old, patched, generated;
 
@@ -92,7 +94,8 @@ class ResultRecorder {
  private:
   Value Text(std::string_view text) { return doc::MakeString(arena_, text); }
 
-  // A test names its files relative to itself. A path from the working directory is translated.
+  // Returns `path` relative to the test's directory, as a test file requires. The given path may be
+  // relative to that directory or to the working directory.
   std::string FromTest(std::string_view path) {
     std::error_code error;
     if (std::filesystem::exists(folder_ / path, error)) return std::string(path);
@@ -155,7 +158,8 @@ class ResultRecorder {
     doc::ListBuilder names;
     doc::ListBuilder specs;
     for (const testfile::Subject* subject : named) {
-      // A name selects the objects of every kind.
+      // A name in `resources` selects objects of every kind, so an object that shares its name with
+      // another must be listed in `resourceSpecs`.
       const bool is_shared = std::ranges::any_of(all, [&](const testfile::Subject& other) {
         return other.name == subject->name && !other.SameObject(*subject) &&
                (other.ns == subject->ns || subject->ns.empty());
@@ -190,7 +194,7 @@ class ResultRecorder {
   }
 
   base::Result<void> WriteObjects() const {
-    std::error_code ignored;  // writing reports it
+    std::error_code ignored;  // an error here shows up when the files are written
     for (const auto& [name, objects] : objects_) {
       if (std::filesystem::exists(folder_ / name, ignored))
         return base::OutputError((folder_ / name).string(), "the file exists already");
@@ -211,7 +215,8 @@ class ResultRecorder {
   DiagnosticSink sink_;
   bool is_incomplete_ = false;
   std::map<RecordedResult, std::vector<const testfile::Subject*>> results_;
-  std::map<std::string, std::set<std::string>> objects_;  // as YAML, by file
+  // The mutated and generated objects as YAML, keyed by the name of the file to write.
+  std::map<std::string, std::set<std::string>> objects_;
 };
 
 }  // namespace

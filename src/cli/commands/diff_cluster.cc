@@ -1,5 +1,5 @@
-// `diff --cluster`: both sides see each object of one listing, so a busy cluster causes no
-// differences.
+// Implements `diff --cluster`. The cluster is listed once, and both the old and the new policies
+// evaluate each object, so changes in a busy cluster do not show up as differences.
 
 #include <algorithm>
 #include <map>
@@ -23,7 +23,8 @@ namespace {
 
 using doc::Value;
 
-// Evaluates requests on one side, with lookups in the cluster.
+// Evaluates requests with either the old or the new policies, and answers their lookups from the
+// cluster.
 class ClusterSide {
  public:
   explicit ClusterSide(DiffSide& side)
@@ -31,7 +32,8 @@ class ClusterSide {
         cluster_(*side.session().cluster()),
         evaluator_(cluster_.client(), cluster_.view(), background::Evaluator::Use::kReport) {}
 
-  // Valid until the next call. Nothing: the failure was reported.
+  // Returns an answer that is valid until the next call. If the evaluation fails, it reports the
+  // error and returns nullopt.
   std::optional<engine::Answer> Evaluate(const match::AdmissionRequest& request,
                                          engine::Part part = engine::Part::kAll) {
     engine::Options options;
@@ -47,8 +49,10 @@ class ClusterSide {
     return std::nullopt;
   }
 
-  // With `server`, the object is new, and gets its generated name and UID after the mutations.
-  // engine::Options::server would also run plugins, whose PriorityClasses this side has not read.
+  // Returns this side's admission decision. If `server` is set, the object is treated as new, and
+  // gets its generated name and UID between mutation and validation. engine::Options::server is not
+  // used for this, because it would also run admission plugins, which need PriorityClasses that
+  // this side has not read.
   std::optional<search::Decision> Decide(match::AdmissionRequest request,
                                          const apiserver::ServerFacts* server) {
     base::Arena arena;
@@ -67,7 +71,7 @@ class ClusterSide {
     return decision;
   }
 
-  // Returns whether the object is denied.
+  // Evaluates the request and records the results. Returns true if the object is denied.
   bool Record(const background::ApiResource& resource, const match::AdmissionRequest& request) {
     auto answer = Evaluate(request);
     if (!answer) return false;
@@ -116,7 +120,8 @@ class ClusterComparison {
       for (const background::ResourcePtr& kind : side->Kinds()) kinds.emplace(kind->name(), kind);
     }
     for (const auto& [name, kind] : kinds) matched_.insert(name);
-    // A policy about Pods alone lets the workload through and stops its Pods.
+    // A policy that matches only Pods admits a workload but may deny its Pods, so list the
+    // workloads too.
     if (matched_.contains("pods") || matched_.contains("jobs.batch")) {
       for (const pipeline::WorkloadKind& workload : pipeline::kWorkloadKinds) {
         const auto kind =
@@ -128,7 +133,8 @@ class ClusterComparison {
     listed.reserve(kinds.size());
     for (const auto& [name, kind] : kinds) listed.push_back(kind);
     session_.cluster()->ForEachObjectOf(listed, std::bind_front(&ClusterComparison::Visit, this));
-    // Of other controllers, such as operators, only the Pods that they have made are known.
+    // For other owners, such as an operator's resources, no Pod template was read. They count as
+    // blocked if the new policies would deny one of their running Pods.
     for (auto& [owner, decision] : blocked_owners_) {
       if (!workloads_.contains(owner)) blocked_.try_emplace(owner, std::move(decision));
     }
@@ -138,7 +144,8 @@ class ClusterComparison {
     return out;
   }
 
-  // Whether some policy applied to the next Pod of a workload.
+  // Returns true if the policies were tried on an object that a workload would create, such as its
+  // next Pod.
   bool has_previews() const { return has_previews_; }
 
  private:
@@ -178,7 +185,8 @@ class ClusterComparison {
       blocked_owners_.emplace(owner, std::move(*denial));
   }
 
-  // The new decision, if it denies a request that the old policies admit.
+  // Returns the decision of the new policies if they deny a request that the old policies admit,
+  // and otherwise nullopt.
   std::optional<search::Decision> NewDenial(const match::AdmissionRequest& request,
                                             const apiserver::ServerFacts* server = nullptr) {
     std::optional<search::Decision> after = after_.Decide(request, server);
@@ -194,8 +202,8 @@ class ClusterComparison {
   engine::RequestFacts facts_;
   std::string now_;
   base::Arena arena_;
-  std::set<std::string> matched_;    // resources that policies are about
-  std::set<std::string> workloads_;  // whose template was read
+  std::set<std::string> matched_;    // API resources that the policies match
+  std::set<std::string> workloads_;  // workloads whose template was read
   std::map<std::string, search::Decision> blocked_;
   std::map<std::string, search::Decision> blocked_owners_;
   bool has_previews_ = false;

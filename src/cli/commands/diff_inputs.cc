@@ -38,7 +38,8 @@ base::Error SharedPipeError(const std::string& path) {
           "both sides read " + path + ": pass a file, not a pipe or standard input"};
 }
 
-// Ends the search of a directory with its first file.
+// A filter that skips everything after the first manifest file, to find out quickly whether a
+// directory has one.
 class FirstFileFilter final : public input::FolderFilter {
  public:
   explicit FirstFileFilter(const project::SearchOptions& search) : filter_(search) {}
@@ -57,7 +58,8 @@ class FirstFileFilter final : public input::FolderFilter {
 // Returns true if the path does not exist, or is a directory or glob without manifests.
 bool NamesNoFile(const std::string& path, const project::SearchOptions& search) {
   if (project::Exists(path) && !project::IsDirectory(path)) return false;
-  // The filter of a glob is also asked about files that the glob does not match.
+  // A glob cannot use FirstFileFilter, because the filter also sees files that the glob does not
+  // match.
   FirstFileFilter first_file(search);
   project::SearchFilter all_files(search);
   input::FolderFilter* filter = &all_files;
@@ -80,7 +82,9 @@ base::Result<project::SearchOptions> SearchInCheckout(project::SearchOptions sea
   return search;
 }
 
-// An old portcullis.yaml must not choose a server to which this run sends its credentials.
+// Replaces each Git URL in `paths` with the clone that this run has already made, and fails for any
+// other URL. An old portcullis.yaml must not be able to choose a server to which this run sends its
+// credentials.
 base::Result<void> ReuseClones(std::vector<std::string>& paths, const Args& current) {
   for (std::string& path : paths) {
     if (!project::IsGitUrl(path)) continue;
@@ -112,7 +116,7 @@ bool DiffInputs::Open(const Args& args) {
   } else if (!ReadEnvironments(args)) {
     return false;
   }
-  // Both sides see the same moment, unless they are given their own.
+  // The old and the new policies see the same time, unless --old-now is given.
   const std::string now =
       args.now.empty() ? go::FormatRfc3339({RunTime(args) / 1'000'000'000, 0}) : args.now;
   for (Args& side : before_) side.now = args.diff.old_now.empty() ? now : args.diff.old_now;
@@ -149,7 +153,7 @@ bool DiffInputs::ReadEnvironments(const Args& args) {
     for (Args& side : *sides) {
       side.strict = args.diff.of_apply->strict;
       side.apply.fail_on = settings_.of_apply.fail_on;
-      if (!NeedsSchemas(side)) side.apply.schemas.clear();  // they are not worth a download
+      if (!NeedsSchemas(side)) side.apply.schemas.clear();  // avoid downloading unused schemas
     }
   }
   // A change may add the first manifests to the configuration, or remove the last.
@@ -202,7 +206,8 @@ base::Result<void> DiffInputs::ResolveRevisionPaths(std::vector<std::string>& pa
 base::Result<void> DiffInputs::SelectFiles(Args& side, bool is_old) const {
   const project::SearchOptions new_search = side.search;
   PC_ASSIGN(const project::SearchOptions old_search, SearchInCheckout(new_search, *since_));
-  // Makes the path empty if only the other side has it. One that neither has stays, as an error.
+  // Clears `path` if only the other side has files there. A path that neither side has is kept, so
+  // that reading it reports an error.
   const auto select = [&](std::string& path) -> base::Result<void> {
     if (path.empty() || IsReadOnce(path) || input::IsOciUrl(path)) return {};
     PC_ASSIGN(const std::string old_path, since_->PathOf(path));
@@ -228,7 +233,8 @@ base::Result<void> DiffInputs::SelectFiles(Args& side, bool is_old) const {
     }
     std::vector<std::string>& paths = *std::get<std::vector<std::string>*>(member);
     for (std::string& path : std::exchange(paths, {})) {
-      const bool is_blank = path.empty();  // which is reported when it is read
+      // A path that the user left empty is kept, so that reading it reports an error.
+      const bool is_blank = path.empty();
       PC_TRY(select(path));
       if (is_blank || !path.empty()) paths.push_back(std::move(path));
     }

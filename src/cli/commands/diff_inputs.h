@@ -22,8 +22,9 @@ class DiffInputs {
   // Returns false after printing an error.
   bool Open(const Args& args);
 
-  // With --since, a side has options for each environment of its portcullis.yaml. Otherwise it has
-  // one set. Their paths are valid as long as this object lives.
+  // These return the options of the old and the new side. With --since, a side has one set of
+  // options for each environment in its portcullis.yaml, and otherwise a single set. The paths in
+  // the options are valid as long as this object lives.
   const std::vector<Args>& before() const { return before_; }
   const std::vector<Args>& after() const { return after_; }
 
@@ -35,7 +36,7 @@ class DiffInputs {
   // Returns a warning for each part of the repository that the old side lacks.
   base::ErrorList MissingParts() const;
   const UncomparedSettings& settings() const { return settings_; }
-  // What differs from the revision of --since; null without that flag.
+  // Returns the files that have changed since the revision of --since, or null without that flag.
   const project::ChangedFiles* changed() const { return changed_ ? &*changed_ : nullptr; }
 
  private:

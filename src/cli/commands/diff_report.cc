@@ -101,7 +101,7 @@ int StrengthOf(const Decision& decision) {
   return decision.objections.empty() ? -1 : decision.objections.front().strength();
 }
 
-// The side whose objections explain the change.
+// Returns the stricter of the old and the new decision, because its violations explain the change.
 const PlacedDecision& StricterSide(const DecisionChange& change) {
   if (!change.before) return *change.after;
   if (!change.after) return *change.before;
@@ -219,7 +219,7 @@ std::string ChangeHeadline(const Decision& before, const Decision& after,
 std::string ObjectionLines(const Decision& decision) {
   std::string out;
   for (const search::Objection& objection : decision.objections) {
-    // Weaker objections do not decide.
+    // Show only the most severe violations, because the others do not affect the decision.
     if (objection.admission != decision.objections.front().admission) break;
     const std::string name =
         objection.policy + (objection.rule.empty() ? "" : "/") + objection.rule;

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_CLI_COMMANDS_DIFF_REPORT_H_
 #define PORTCULLIS_CLI_COMMANDS_DIFF_REPORT_H_
 
-// What `diff` found among manifests or in a cluster, as text and as data (docs/diff.md). Plain
-// values; one thread.
+// Holds the differences that `diff` found among manifests or in a cluster, and formats them as text
+// or data (docs/diff.md). The types are plain values, for use by one thread.
 
 #include <cstddef>
 #include <optional>
@@ -19,22 +19,26 @@
 
 namespace portcullis::cli {
 
-// One object on one side.
+// Holds the decision of either the old or the new policies about one object, with a source
+// location.
 struct PlacedDecision {
   search::Decision decision;
-  base::SourceSpan place;  // of the strongest objection, or of the object
-  // Set for the manifest of an admitted workload whose Pods would be rejected.
+  // The location of the field with the most severe violation, or else of the object.
+  base::SourceSpan place;
+  // The decision about a workload's Pods. It is set only if the workload's manifest is admitted but
+  // its Pods would be rejected.
   std::optional<search::Decision> of_pods = {};
 };
 
 struct DecisionChange {
   std::string resource;
-  std::string environment;  // its name in portcullis.yaml, or empty
-  // A side is absent if only the other side has the manifest.
+  std::string environment;  // the environment in portcullis.yaml, or empty
+  // `before` is unset for a new manifest, and `after` is unset for a removed one.
   std::optional<PlacedDecision> before;
   std::optional<PlacedDecision> after;
 
-  // For a new or removed manifest, only objections and deletions count.
+  // Returns how the two decisions differ. For a new or removed manifest, it reports only violations
+  // and deletions, not mutated or generated objects.
   std::vector<search::Change> changes() const;
   const base::SourceSpan& place() const;
 };
@@ -43,23 +47,27 @@ struct DecisionChange {
 struct BlockedWorkload {
   std::string resource;
   search::Decision decision;
-  std::string environment = {};  // its name in portcullis.yaml, or empty
+  std::string environment = {};  // the environment in portcullis.yaml, or empty
 };
 
 struct DiffReport {
   std::size_t resources = 0;
-  std::size_t rows = 0;  // results of policies, on both sides
+  std::size_t rows = 0;  // the number of policy results on both sides together
   std::vector<DecisionChange> decisions;
-  std::vector<DecisionChange> undecided;  // the same on both sides, but errors may hide a change
+  // Objects that have the same decision on both sides, but where evaluation errors may hide a
+  // change.
+  std::vector<DecisionChange> undecided;
   std::vector<project::VerdictChange> verdicts;
   std::vector<BlockedWorkload> workloads;
-  // The same among manifests. They are shown in the same way, but do not change the exit status.
+  // Blocked workloads that were found among manifests instead of in a cluster. They are shown like
+  // `workloads`, but do not change the exit status.
   std::vector<BlockedWorkload> manifest_workloads;
   // The changed keys of portcullis.yaml whose effect is not compared.
   std::vector<std::string> uncompared_settings;
   // The inputs that have changed, and that at least one side could not check.
   std::vector<std::string> unchecked_inputs;
-  // True if policies object to some manifest on both sides, with the same decision.
+  // True if some manifest violates a policy, and its decision is the same on the old and the new
+  // side.
   bool has_lasting_violations = false;
 
   const std::vector<BlockedWorkload>& shown_workloads() const {
@@ -70,19 +78,20 @@ struct DiffReport {
 // Masks the values of Secrets in all texts of a decision. Comparisons are not affected.
 void MaskDecision(const input::SecretMask& secrets, search::Decision& decision);
 
-// "now denied (was admitted)".
+// Returns a short description of the change, such as "now denied (was admitted)".
 std::string ChangeHeadline(const search::Decision& before, const search::Decision& after,
                            const report::Style& style);
-// The objections of a decision, one for each line.
+// Returns one line with the policy and message for each violation that determines the decision.
 std::string ObjectionLines(const search::Decision& decision);
-// The effects that only one side has, as lines that start with `-` or `+`.
+// Returns the effects (mutations, generated objects and deletions) that only one side has, as lines
+// that start with `-` or `+`.
 std::string EffectLines(const search::Decision& before, const search::Decision& after);
-// Sets `changes`, `before` and `after`. The values borrow from the decisions.
+// Sets the keys `changes`, `before` and `after` in `out`. The values borrow from the decisions.
 void SetDecisionMembers(const std::vector<search::Change>& changes, const search::Decision* before,
                         const search::Decision* after, doc::MapBuilder& out, base::Arena& arena);
 
 std::string DiffText(const DiffReport& diff, const report::Style& style, std::size_t width);
-// The members of a portcullis/diff/v1 document. They borrow from `diff`.
+// Returns the fields of a portcullis/diff/v1 document. They borrow from `diff`.
 doc::MapBuilder DiffDocument(const DiffReport& diff, base::Arena& arena);
 
 }  // namespace portcullis::cli

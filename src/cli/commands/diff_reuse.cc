@@ -15,7 +15,8 @@ namespace {
 
 using input::InputFile;
 
-// The files of one side in their order, each with the name that it has on both sides.
+// Lists the files of one side in order. Each file is paired with a name that is the same in the old
+// revision and in the working tree.
 using NamedFiles = std::vector<std::pair<std::string, InputFile>>;
 
 NamedFiles WithCommonNames(const DiffSide& side, const std::vector<InputFile>& files) {
@@ -38,7 +39,8 @@ bool ReadAlike(const InputFile& a, const InputFile& b) {
          (a.text || HaveSameBytes(a.path, b.path));
 }
 
-// Both sides have one command line, so the same portcullis.yaml gives them the same settings.
+// Returns true if both sides run with the same settings. They share one command line, so only the
+// environment, the time and the settings files need comparing.
 bool HaveSameSettings(const DiffSide& before, const DiffSide& after) {
   const Args& a = before.args();
   const Args& b = after.args();
@@ -47,7 +49,7 @@ bool HaveSameSettings(const DiffSide& before, const DiffSide& after) {
     return before.inputs().CommonName(a, old_path) == after.inputs().CommonName(b, new_path) &&
            HaveSameBytes(old_path, new_path);
   };
-  // A Values file is checked against the names of all objects.
+  // A Values file rules out reuse, because it is checked against the names of all objects.
   return !b.diff.since.empty() && b.diff.old_resources.empty() && b.values_file.empty() &&
          a.environment == b.environment && a.now == b.now &&
          is_same(a.config_file, b.config_file) && is_same(a.userinfo, b.userinfo);
@@ -66,7 +68,7 @@ bool HaveSamePoliciesAndData(DiffSide& before, DiffSide& after) {
                             });
 }
 
-// By name. It has null for a name that several files have.
+// Returns the files by name. A name that several files share maps to null.
 std::map<std::string, const InputFile*> UniqueFiles(const NamedFiles& files) {
   std::map<std::string, const InputFile*> unique;
   for (const auto& [name, file] : files) {
@@ -75,8 +77,9 @@ std::map<std::string, const InputFile*> UniqueFiles(const NamedFiles& files) {
   return unique;
 }
 
-// Stands for the objects that a side keeps for lookups, with their files and in their order. A file
-// that is `unchanged` is not read, because it gives both sides the same objects.
+// Returns a list that identifies the objects that a side keeps for lookups, with their files and in
+// their order, so that the sides can be compared. A file in `unchanged` is listed by name without
+// being read, because it gives both sides the same objects.
 std::vector<std::string> KeptObjectsOf(DiffSide& side, const NamedFiles& files,
                                        const std::set<std::string>& unchanged) {
   const world::Builder& builder = side.session().inputs().builder();

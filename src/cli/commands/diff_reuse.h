@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_CLI_COMMANDS_DIFF_REUSE_H_
 #define PORTCULLIS_CLI_COMMANDS_DIFF_REUSE_H_
 
-// Decides which inputs `diff --since` evaluates only once (docs/internals/shortcuts.md). That needs
-// the same settings, time, policies and kept objects on both sides, and the same bytes in the
-// input. One thread.
+// Decides for which inputs `diff --since` can reuse the old side's results
+// (docs/internals/shortcuts.md). The input must have the same bytes on both sides. The settings,
+// the time, the policies and the objects kept for lookups must be equal too. Not thread-safe.
 
 #include <map>
 #include <string>
@@ -12,8 +12,8 @@
 
 namespace portcullis::cli {
 
-// Returns the inputs of `after` whose results are those of an input of `before`, each with the name
-// of that input. Both sides have loaded, and `before` has evaluated its manifests.
+// Returns a map from each input of `after` to the input of `before` whose results it can reuse.
+// Both sides must have loaded their policies, and `before` must have evaluated its manifests.
 std::map<std::string, std::string> InputsWithSameResults(DiffSide& before, DiffSide& after);
 
 }  // namespace portcullis::cli

@@ -1,4 +1,5 @@
-// `diff --search`: hands both sides to the search, and shows what it found.
+// `diff --search` looks for objects that the old and the new policies treat differently, and prints
+// them.
 
 #include <unistd.h>
 #include <algorithm>
@@ -30,7 +31,8 @@ search::Side SearchSideOf(DiffSide& side) {
   return out;
 }
 
-// The manifests of a counterexample. What a manifest cannot say stands in comments.
+// Returns the manifests of a counterexample as YAML. Facts that do not fit into a manifest, such as
+// the operation and the user, are written as comments.
 std::string CounterexampleYaml(const search::Counterexample& example) {
   std::string out;
   if (example.operation != match::Operation::kCreate)
@@ -145,8 +147,8 @@ class SearchReport {
   const search::Result& result_;
 };
 
-// The search sends the same requests to both sides, and asks only the policies. So it cannot show
-// the effect of a change to these settings.
+// Returns the values of the settings whose effect `--search` cannot show, because the search sends
+// the same requests to both sides and runs only the policies.
 std::vector<std::string> SettingsBeyondSearch(Args side) {
   std::vector<std::string> values = side.diff.beyond_search;
   for (const Settings::Input& input : side.settings->inputs()) {
@@ -201,7 +203,8 @@ RunOutcome ReportSearch(const Args& args, DiffSide& before, DiffSide& after,
   }
   RunOutcome outcome;
   outcome.failures = result.counterexamples.size();
-  // Policies that ignore the chosen operation agree on it.
+  // With --operation, it is a valid result that no policy matched: both sides ignore that
+  // operation, so they agree.
   outcome.nothing_evaluated = result.matched == 0 && (!args.diff.one_operation ||
                                                       after.session().set().policy_count() == 0);
   return outcome;

@@ -14,11 +14,12 @@
 namespace portcullis::cli {
 namespace {
 
-// The values of each key, and the texts of the files that they name.
+// Maps each key of portcullis.yaml to its values and to the contents of the files that they name.
 using SettingContents = std::map<std::string_view, std::set<std::string>>;
 
 void AddFileContents(std::string path, std::set<std::string>& contents) {
-  // A location of schemas may end in a template for the file's name.
+  // A --schemas location may end in a `{{ }}` template for the file name. Read the directory before
+  // the template.
   if (const std::size_t action = path.find("{{"); action != std::string::npos)
     path.resize(path.rfind('/', action) + 1);
   contents.insert(project::FileText(path));
@@ -26,11 +27,13 @@ void AddFileContents(std::string path, std::set<std::string>& contents) {
     contents.insert(std::string(project::FileNameOf(file)) + "\n" + project::FileText(file));
 }
 
-// `revision` is null for the new side.
+// Reads the settings in `file` that `diff --since` does not take from the revision. `revision` is
+// null for the new side.
 SettingContents ReadUncomparedSettings(const Settings& settings, const std::string& file,
                                        const project::Checkout* revision) {
   if (file.empty()) return {};
-  // The paths of both sides are spelt as in the working tree.
+  // Resolve the old revision's paths as if its file were in the working tree, so that they compare
+  // equal to the new paths.
   std::string place = project::JoinPath(project::AbsolutePath("."), file);
   if (revision != nullptr && project::IsAtOrBelow(place, revision->root()))
     place.replace(0, revision->root().size(), revision->repository());
@@ -41,7 +44,7 @@ SettingContents ReadUncomparedSettings(const Settings& settings, const std::stri
     const ConfigType type = setting.key->type;
     if (type == ConfigType::kOutputs || settings.IsFromRevision(*setting.key)) continue;
     std::set<std::string>& contents = out[setting.key->name];
-    contents.insert(setting.key->flag);  // a switch has no values
+    contents.insert(setting.key->flag);  // record the flag, since a switch has no values
     for (const std::string& value : setting.values) {
       contents.insert(value);
       if (type == ConfigType::kPath || type == ConfigType::kPaths)

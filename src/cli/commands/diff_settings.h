@@ -14,20 +14,21 @@
 namespace portcullis::cli {
 
 struct UncomparedSettings {
-  // The keys whose values differ, or whose files do.
+  // The keys whose values differ between the sides, or that name files whose contents differ.
   std::vector<std::string> changed;
-  // Today's values of those keys, such as the baseline.
+  // The current values of the `apply` settings, such as the baseline.
   pipeline::ApplyOptions of_apply;
 
   // Returns true if the new side has a baseline or allows inline ignores.
   bool has_excuses() const { return !of_apply.baseline.empty() || of_apply.allow_ignores; }
 };
 
-// `old_file` is the configuration of the revision, or empty if it has none.
+// Compares the current settings with those of the revision. `old_file` is the revision's
+// portcullis.yaml, or empty if it has none.
 UncomparedSettings CompareSettings(const Args& args, const std::string& old_file,
                                    const project::Checkout& revision);
 
-// Returns true if it can change the exit status of `diff` which schema an object has.
+// Returns true if the schemas of the objects can affect the exit status of `diff`.
 bool NeedsSchemas(const Args& side);
 
 }  // namespace portcullis::cli

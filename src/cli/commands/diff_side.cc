@@ -30,7 +30,7 @@ std::vector<const policy::PolicyInfo*> PoliciesByBinding(const engine::PolicySet
   return out;
 }
 
-// Whether a policy could not be evaluated, and no other denies the object anyway.
+// Returns true if a policy could not be evaluated, and no other policy denies the object anyway.
 bool IsUndecided(const std::optional<PlacedDecision>& side) {
   if (!side) return false;
   const search::Decision& decision = side->decision;
@@ -47,7 +47,7 @@ project::Verdict VerdictOfRow(const policy::ResultRow& row) {
   out.word = policy::OutcomeName(row.outcome);
   if (row.policy->type != nullptr && row.policy->type->verb == policy::Verb::kDelete &&
       row.outcome != Outcome::kError) {
-    // A deleting policy passes the objects that it deletes.
+    // For a deleting policy, the result "pass" means that it would delete the object.
     if (row.outcome != Outcome::kPass || !row.exceptions.empty()) return out;
     out.weight = Weight::kFailure;
     out.message = "would delete";
@@ -61,9 +61,10 @@ project::Verdict VerdictOfRow(const policy::ResultRow& row) {
   return out;
 }
 
-// Pairs the old and the new objects of one name, and moves them out of the results. They are paired
-// by their file first, and what is left has moved. An object can move to another environment only
-// if one of the two environments was added or removed.
+// Pairs the old and the new objects that have the name `resource`, and moves their decisions out of
+// the results. Objects in the same file are paired first, and the rest are assumed to have moved
+// between files. Objects of different environments are paired only if one of the two environments
+// was added or removed.
 std::vector<DecisionChange> PairDecisions(const std::string& resource, DiffResults& before,
                                           DiffResults& after) {
   using Recorded = DiffResults::Recorded;
@@ -112,7 +113,8 @@ DiffSide::DiffSide(Args args, const DiffInputs& inputs, report::Writer& problems
             &secrets_),
       session_(args_, sink_),
       is_old_(old_results == nullptr) {
-  args_.shows_objects = false;  // or the session would spell out defaults in mutated objects
+  // This keeps the session from adding default values to mutated objects.
+  args_.shows_objects = false;
   results_.environments.insert(args_.environment);
   if (inputs.changed() != nullptr) {
     unchecked_.emplace(args_, inputs, session_, sink_, problems, results.unchecked,
@@ -151,7 +153,8 @@ std::vector<doc::Value> DiffSide::Documents() {
 }
 
 void DiffSide::TakeResultsFrom(DiffSide& old_side) {
-  // The warning about such an object needs its place on this side.
+  // Results with an evaluation error are not reused, because the warning about them needs the
+  // object's location on the new side.
   const auto is_undecided = [](const ObjectResults& one) {
     return IsUndecided(one.recorded.placed);
   };
@@ -184,7 +187,8 @@ void DiffSide::EvaluateManifests(DiffSide* old_side) {
     std::vector<policy::ResultRow> rows;
     if (trial.only) {
       rows.assign(result.answer.rows.begin(), result.answer.rows.end());
-      // A trial neither validates the object nor follows it to its Pod.
+      // Session::Try neither validates the object nor evaluates a workload's Pod, so copy those
+      // results from the first evaluation.
       std::ranges::copy_if(
           first.answer.rows, std::back_inserter(rows), [&](const policy::ResultRow& row) {
             return report::IsValidationFailure(row) ||
@@ -216,7 +220,8 @@ void DiffSide::EvaluateManifests(DiffSide* old_side) {
     };
     engine::Options chosen;
     chosen.only = trial.only;
-    // With --check-pods, the decision includes the Pods.
+    // With --check-pods, the decision already covers the workload's Pods, so they need no separate
+    // check.
     if (!args_.check_pods) session_.FollowWorkload(result, chosen, note_pods);
     if (is_old_ && !args_.diff.since.empty())
       by_input_[std::string(document.input)].push_back(object);

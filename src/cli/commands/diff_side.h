@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_CLI_COMMANDS_DIFF_SIDE_H_
 #define PORTCULLIS_CLI_COMMANDS_DIFF_SIDE_H_
 
-// One side of `diff` in one environment: its policies, loaded as for `apply`, and what they decide.
-// One thread.
+// `diff` has an old and a new side. A DiffSide loads the policies of one side in one environment,
+// as `apply` does, and records their decisions. Not thread-safe.
 
 #include <cstddef>
 #include <deque>
@@ -22,7 +22,7 @@
 
 namespace portcullis::cli {
 
-// What one side has decided, in all its environments.
+// Holds the decisions of the old or the new side, for all its environments.
 struct DiffResults {
   struct Recorded {
     std::string environment;
@@ -33,12 +33,12 @@ struct DiffResults {
   std::set<std::string> environments;
   project::Verdicts verdicts;
   std::map<std::string, std::vector<Recorded>> decisions;  // by resource
-  std::vector<UncheckedPart> unchecked;                    // with --since
+  std::vector<UncheckedPart> unchecked;                    // filled only with --since
   std::size_t resources = 0;
   std::size_t rows = 0;
 };
 
-// What one side has decided about one object.
+// Holds the results of the old or the new side for one object.
 struct ObjectResults {
   std::string resource;
   DiffResults::Recorded recorded;
@@ -52,20 +52,23 @@ class DiffSide {
   DiffSide(Args args, const DiffInputs& inputs, report::Writer& problems, DiffResults& results,
            const DiffResults* old_results);
 
-  // A native policy without a binding is normally evaluated as if it denied. If the other side
-  // binds it, the binding is the change, and the policy does nothing on this side. Returns the
-  // warnings that replace those of loading, which said that these policies are evaluated.
+  // Disables each native policy that has no binding on this side but has one on the `other` side.
+  // An unbound policy is normally evaluated as if it were bound with Deny, which would hide that
+  // the binding is the change. Returns warnings to replace those from loading, which said that
+  // these policies are evaluated.
   base::ErrorList IgnorePoliciesBoundBy(const DiffSide& other);
-  // The filter for engine::Options::only; empty if all policies take part.
+  // Returns the filter for engine::Options::only, or an empty function if all policies are
+  // evaluated.
   std::function<bool(const policy::PolicyInfo&)> only() const;
-  // The policies, bindings and exceptions that loaded.
+  // Returns the policies, bindings and exceptions that loaded successfully.
   std::vector<doc::Value> Documents();
 
-  // Evaluates all manifests and payloads. It takes what it can from `old_side`, which has done so
-  // already, or is null.
+  // Evaluates all manifests and payloads. If `old_side` is not null, it must have been evaluated
+  // already, and its results are reused where possible.
   void EvaluateManifests(DiffSide* old_side);
-  // The results for one object. `file` tells it from others of its name. `locate` gives the place
-  // of a field, and `secrets` knows the Secrets that the evaluation saw.
+  // Builds the results for one object. `file` distinguishes the object from others with the same
+  // name. `locate` returns the source location of a field, and `secrets` masks the Secrets that the
+  // evaluation saw.
   ObjectResults ResultsOf(const std::string& file, const std::string& resource,
                           const engine::Answer& answer, search::Decision decision,
                           const std::function<base::SourceSpan(std::string_view)>& locate,

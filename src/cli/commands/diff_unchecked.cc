@@ -39,7 +39,8 @@ std::string ContentOf(const project::UncheckedInput& unchecked) {
   return std::string(functions::Sha256(hashes).view());
 }
 
-// `path` is a file, a chart or a kustomization.
+// Returns true if a file of the input at `path` has changed. The input is a file, a chart or a
+// kustomization.
 bool HasChangedFile(const std::string& path, const project::ChangedFiles& changed,
                     project::Graph& graph) {
   const std::string root = project::SourcePath(path);
@@ -54,8 +55,8 @@ auto InputOf(const UncheckedPart& part) {
   return std::tie(part.environment, part.source, part.object);
 }
 
-// Pairs each new part with an old one that has the same key. Returns those among `wanted` that
-// are left, and removes the paired ones from `old_parts`.
+// Pairs each entry of `wanted` with an entry of `old_parts` that has the same key. Returns the
+// entries of `wanted` that have no partner, and removes the paired entries from `old_parts`.
 template <class KeyOf>
 std::vector<const UncheckedPart*> Unpaired(const std::vector<const UncheckedPart*>& wanted,
                                            std::vector<const UncheckedPart*>& old_parts,
@@ -82,7 +83,8 @@ std::vector<const UncheckedPart*> AddressesOf(const std::vector<UncheckedPart>& 
   return addresses;
 }
 
-// The new parts that a baseline of the old side would not accept. A file may have moved.
+// Returns the entries of `after` that a baseline made from `before` would not accept. An entry
+// whose file has only moved is accepted.
 std::vector<const UncheckedPart*> WithNewDigests(const std::vector<UncheckedPart>& before,
                                                  const std::vector<UncheckedPart>& after) {
   std::vector<const UncheckedPart*> old_parts = AddressesOf(before);
@@ -148,7 +150,8 @@ baseline::InputFiles UncheckedWatch::Files() {
   return {reader.graph(), args_.apply.baseline, &secret_patches_, &reader.index()};
 }
 
-// `built` is the file, chart or kustomization whose content nothing has checked, or empty.
+// Starts a record for `input`. `built` is the path of the file, chart or kustomization whose
+// content was not checked, or empty.
 UncheckedPart UncheckedWatch::PartOf(const std::string& input, const std::string& built) {
   UncheckedPart part;
   part.environment = args_.environment;
@@ -162,7 +165,7 @@ UncheckedPart UncheckedWatch::PartOf(const std::string& input, const std::string
 
 bool UncheckedWatch::AddUnchecked(const project::UncheckedInput& unchecked) {
   const project::UncheckedReason& reason = unchecked.reason;
-  // The search makes up its objects, so only a failed build matters to it.
+  // --search generates its own objects, so an unchecked input matters only if its build has failed.
   if (args_.diff.search && !reason.error) return false;
   const std::string input(unchecked.file);
   UncheckedPart part = PartOf(input, unchecked.object.empty() ? input : reason.unbuilt);
@@ -228,7 +231,7 @@ UncheckedChanges CompareUnchecked(const std::vector<UncheckedPart>& before,
                                   DiagnosticSink& new_sink) {
   UncheckedChanges out;
   std::set<decltype(InputOf(after.front()))> told;
-  // An input that still fails is an error, which says more.
+  // An input that still fails to build is reported as an error, so it needs no warning.
   for (const UncheckedPart& part : after) {
     if (part.failure && !part.is_accepted) told.insert(InputOf(part));
   }

@@ -1,4 +1,5 @@
-// `apply`, `validate` and `scan`: runs the pipeline, with its results on the standard streams.
+// Implements `apply`, `validate` and `scan`: runs the pipeline, and writes its results to the
+// standard streams.
 
 #include <algorithm>
 #include <csignal>
@@ -13,7 +14,8 @@
 namespace portcullis::cli {
 
 int RunGate(const Args& args) {
-  // A file beyond the size limit is a failed write like any other.
+  // Ignore SIGXFSZ, so that exceeding the file size limit gives a write error instead of killing
+  // the process.
   std::signal(SIGXFSZ, SIG_IGN);
   const std::span<const Args> environments =
       args.environments.empty() ? std::span(&args, 1) : std::span(args.environments);

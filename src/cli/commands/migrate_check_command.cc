@@ -1,5 +1,6 @@
-// `migrate check`: the findings of a plan that policy files give away, without a cluster
-// (docs/reference/migrate.md). Its hidden flags serve the authors of src/differences/table.
+// `migrate check` reports those findings of `migrate plan` that can be derived from policy files,
+// without a cluster (docs/reference/migrate.md). Its hidden flags are for the authors of
+// src/differences/table.
 
 #include <unistd.h>
 #include <algorithm>
@@ -76,7 +77,7 @@ base::Result<int> JudgeMismatches(const differences::Finder& finder, const std::
   return status;
 }
 
-// The accounts and roles that Kyverno's chart makes for the release `kyverno`.
+// Returns the ServiceAccounts and roles that Kyverno's chart creates for a release named `kyverno`.
 migrate::Identities UsualIdentities(const MigrateArgs& args) {
   migrate::Identities out;
   out.kyverno_namespace = args.kyverno_namespace.empty() ? "kyverno" : args.kyverno_namespace;
@@ -104,7 +105,8 @@ void CheckGivenConfigMaps(world::Builder& builder, migrate::Findings& findings) 
   }
 }
 
-// Exceptions are the only whole documents that the builder may be forbidden to load.
+// Adds a note for each PolicyException that is ignored. A kForbidden warning without a field path
+// identifies one, because the builder forbids no other document as a whole.
 void NoteIgnoredExceptions(const world::Builder& builder, migrate::Findings& findings) {
   for (const auto& [severity, error] : builder.diagnostics()) {
     if (severity == input::Severity::kWarning && error.code == base::ErrorCode::kForbidden &&
@@ -113,7 +115,8 @@ void NoteIgnoredExceptions(const world::Builder& builder, migrate::Findings& fin
   }
 }
 
-// The rows that admit more, and that policy files do not show.
+// Returns the known differences in which Portcullis admits more than Kyverno, and which cannot be
+// detected in policy files. Harmless ones are included only if `is_verbose` is true.
 std::vector<const differences::Row*> UndetectedRows(const differences::Table& table,
                                                     bool is_verbose) {
   std::vector<const differences::Row*> out;

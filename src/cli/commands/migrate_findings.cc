@@ -18,7 +18,7 @@ std::string BriefNote(const migrate::Finding& note, const migrate::Findings::Obj
   const std::size_t named = std::min(objects.first.size(), kMostNames);
   std::string names = base::Join(std::span(objects.first).first(named));
   if (objects.count > named) names += " and " + std::to_string(objects.count - named) + " more";
-  // For a documented difference, the title stands in for the message.
+  // For a documented difference from Kyverno, print its title instead of the message.
   const std::string& text = note.row != nullptr ? note.row->subject : note.message;
   return note.subject + (text == note.subject ? "" : ": " + text) +
          (names.empty() ? "" : " (" + names + ")") + ". See " +

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_CLI_COMMANDS_MIGRATE_FINDINGS_H_
 #define PORTCULLIS_CLI_COMMANDS_MIGRATE_FINDINGS_H_
 
-// How `migrate plan` and `migrate check` show their findings (docs/reference/migrate.md).
+// Formats the findings of `migrate plan` and `migrate check` (docs/reference/migrate.md).
 
 #include "base/arena.h"
 #include "cli/args/args.h"

@@ -1,5 +1,5 @@
-// `migrate plan`: what would behave differently under Portcullis, and the files that carry out the
-// migration (docs/reference/migrate.md).
+// `migrate plan` reports what would behave differently under Portcullis, and writes the files that
+// carry out the migration (docs/reference/migrate.md).
 
 #include <unistd.h>
 #include <algorithm>
@@ -74,7 +74,8 @@ class MigrationPlanner {
     if (!result.ok()) sink_.Error(result.error());
   }
 
-  // After an error, the files would be incomplete.
+  // Reads the parts of Kyverno's installation that the plan depends on. If this fails, the plan's
+  // files are not written, because they would be incomplete.
   base::Result<void> SurveyInstallation() {
     PC_ASSIGN(leftovers_, migrate::FindLeftovers(survey_, findings_));
     PC_ASSIGN(values_.values, migrate::WithMonitoring(survey_, values_.values, arena_, findings_));
@@ -86,7 +87,8 @@ class MigrationPlanner {
     return migrate::AccountForKeys(survey_, findings_);
   }
 
-  // Only a note, because no stored policy can have such a field.
+  // Reports CRDs that lack fields which Portcullis knows. This is only a note, because no stored
+  // policy can be using those fields.
   base::Result<void> CheckCrds() {
     PC_ASSIGN(const std::vector<std::string> outdated, migrate::OutdatedCrds(survey_.client));
     for (const std::string& one : outdated)
@@ -97,12 +99,13 @@ class MigrationPlanner {
     return {};
   }
 
-  // The stage `enforce` has every object that is created while Kyverno enforces.
+  // Checks that the cluster's policies admit the objects of Portcullis's chart. It renders the
+  // stage `enforce`, which has every object that is created while Kyverno still enforces policies.
   base::Result<void> CheckChart() {
     project::HelmOptions options;
     options.release = "portcullis";
     options.ns = survey_.found.portcullis.ns;
-    options.kube_version = "1.30.0";  // the oldest that the chart allows
+    options.kube_version = "1.30.0";  // the oldest version that the chart allows
     options.values = {
         yaml::ToString(migrate::StageValues(values_, migrate::Stage::kEnforce, arena_))};
     const std::string own = args_.migrate.directory + "/my-values.yaml";
@@ -155,10 +158,12 @@ class MigrationPlanner {
         {absolute(args_.kubeconfig), args_.context, absolute(args_.migrate.chart)});
     const fs::path directory = args_.migrate.directory;
     const std::string summary = (directory / "plan.json").string();
-    // This comes before the check, because "new/../old" leads nowhere until "new" exists.
+    // Create the directory before checking for existing files, because a path such as "new/../old"
+    // does not resolve until "new" exists.
     fs::create_directories(directory, error);
     if (error) return base::OutputError(directory.string(), "cannot create it", error.value());
-    // A values.yaml that somebody wrote must not be lost.
+    // Overwrite files only in the directory of an earlier plan, so that a user's own values.yaml is
+    // not lost.
     const bool is_plan = fs::exists(summary, error);
     std::vector<std::string> names = migrate::OptionalPlanFiles();
     for (const migrate::PlanFile& file : files) names.push_back(file.name);
@@ -188,7 +193,8 @@ class MigrationPlanner {
               migrate::FindReplacedLists(directory.string()));
     for (const std::string& problem : replaced)
       findings_.Attention("values-replaced", "Values", problem);
-    // The first one has marked the directory as a plan's.
+    // Write plan.json again if there are new findings. It was first written early, to mark the
+    // directory as a plan.
     return replaced.empty() ? base::Result<void>() : write_summary();
   }
 

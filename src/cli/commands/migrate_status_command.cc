@@ -1,4 +1,5 @@
-// `migrate status`: which engine does what, and whether a step is safe (docs/reference/migrate.md).
+// `migrate status` shows which work Kyverno and Portcullis each do, and whether a migration step is
+// safe (docs/reference/migrate.md).
 
 #include <unistd.h>
 #include <algorithm>
@@ -41,15 +42,18 @@ struct MigrationVerdict {
   migrate::Status status;
   migrate::Step step = migrate::Step::kNone;
   std::vector<std::string> obstacles;
-  bool has_unaccepted_policies = false;  // among the obstacles
+  // True if policies that the user has yet to accept are among the obstacles.
+  bool has_unaccepted_policies = false;
   bool lists_effects = false;
   std::vector<migrate::Effect> effects;
-  // The rest is read only without --before.
-  std::optional<base::Result<std::int64_t>> held_objects;  // nullopt: there are no controllers
+  // `held_objects` and `outdated_crds` are filled only without --before.
+  // The number of generated objects that are on hold, or nullopt if there are no controllers.
+  std::optional<base::Result<std::int64_t>> held_objects;
   std::vector<std::string> outdated_crds;
 };
 
-// The plan's objects that must stay. Without a plan, only Kyverno's namespace can be known.
+// Returns the objects that the plan protects from deletion. Without a plan, only Kyverno's
+// namespace can be known.
 std::vector<std::string> KeptObjects(const Args& args, const doc::Value& plan) {
   std::vector<std::string> out = doc::StringsAt(plan, "protected");
   const std::string_view ns =
@@ -58,7 +62,8 @@ std::vector<std::string> KeptObjects(const Args& args, const doc::Value& plan) {
   return out;
 }
 
-// Whether the uninstall would replace Kyverno's ConfigMap with an outdated copy.
+// Returns true if the uninstall step would replace Kyverno's ConfigMap with an outdated copy from
+// the plan.
 base::Result<bool> HasOutdatedSettings(const Args& args, MigrationSite& site,
                                        const migrate::Installation& found, base::Arena& arena) {
   PC_ASSIGN(const doc::Value planned,
@@ -72,12 +77,14 @@ base::Result<bool> HasOutdatedSettings(const Args& args, MigrationSite& site,
             site.cluster().client().Get("/api/v1/namespaces/" + found.kyverno.ns + "/configmaps/" +
                                             go::PathEscape(found.kyverno.ConfigMapName()),
                                         arena));
-  // If it is gone, the copy is all that is left.
+  // If the ConfigMap no longer exists, only the plan's copy is left, so the copy does not count as
+  // outdated.
   return !config.is_null() && !doc::DataEqual(migrate::SettingsOf(config, arena),
                                               doc::MapAt(planned, "kyvernoSettings"));
 }
 
-// The cluster shows nothing of a commit until the GitOps tool has fetched it.
+// Marks the step as unsafe until `stage` is deployed and Portcullis is ready. A stage that the user
+// has committed does not show in the cluster until the GitOps tool has fetched it.
 void RequireStage(migrate::Stage stage, MigrationVerdict& verdict) {
   if (!migrate::HasStage(verdict.found.portcullis, stage)) {
     verdict.obstacles = {std::string(migrate::FileOf(stage)) + " is not deployed"};
@@ -101,7 +108,8 @@ base::Result<MigrationVerdict> JudgeMigration(const Args& args, MigrationSite& s
       out.obstacles.empty()) {
     const migrate::Program server = out.found.portcullis.webhook->program();
     out.lists_effects = server.Switch("predict-kyverno", server.Switch("kyverno-compat", false));
-    // Only running controllers have found and stored all holds.
+    // Check that the controllers are running, because only then have they found and stored all the
+    // generated objects that are on hold.
     if (out.status.has_controllers) out.obstacles = out.status.Obstacles(migrate::Step::kUninstall);
   }
   if (!args.migrate.stage.empty())
@@ -129,7 +137,8 @@ base::Result<MigrationVerdict> JudgeMigration(const Args& args, MigrationSite& s
   PC_ASSIGN(const std::vector<std::string> dependents,
             migrate::FluxDependentObstacles(client, doc::MapAt(plan, {"kyverno", "flux"})));
   out.obstacles.insert(out.obstacles.end(), dependents.begin(), dependents.end());
-  // The plans of earlier releases lack the file.
+  // Plans written by earlier releases have no keep-policies.yaml, so require it only if the plan
+  // lists it.
   if (!is_last && !out.status.keeps_policies &&
       std::ranges::count(doc::StringsAt(plan, "files"), "keep-policies.yaml") != 0)
     out.obstacles.emplace_back("policies could be pruned; apply keep-policies.yaml of the plan");
@@ -143,7 +152,8 @@ base::Result<std::int64_t> CountHeldObjects(background::ClusterClient& client,
       backlog.totals()[static_cast<std::size_t>(background::BacklogState::kHeld)]);
 }
 
-// What only the user can settle, so that --wait does not wait for it.
+// Adds the obstacles and notices that only the user can resolve. It runs after --wait, which must
+// not wait for them.
 base::Result<void> AddOpenDecisions(const Args& args, background::ClusterClient& client,
                                     MigrationVerdict& verdict) {
   PC_ASSIGN(
@@ -152,7 +162,8 @@ base::Result<void> AddOpenDecisions(const Args& args, background::ClusterClient&
   verdict.obstacles.insert(verdict.obstacles.end(), sleeping.begin(), sleeping.end());
   verdict.has_unaccepted_policies = !sleeping.empty();
   if (!args.migrate.step.empty()) return {};
-  // The journal is in Secrets. A user who may not read them still gets the rest.
+  // The controllers store their backlog in Secrets. A user who may not read Secrets still gets the
+  // rest of the status.
   if (verdict.status.has_controllers)
     verdict.held_objects = CountHeldObjects(client, verdict.found.portcullis.ns);
   if (verdict.status.Phase() == "done") {
@@ -251,7 +262,8 @@ void PrintMigrationStatus(const Args& args, const MigrationVerdict& verdict) {
   if (verdict.lists_effects) PrintEffects(verdict.effects);
 }
 
-// One line for each: the namespace or `-`, and RESOURCE/NAME as kubectl takes it.
+// Prints the clone sources that Kyverno would not follow after a rollback. Each line has the
+// namespace or `-`, and then RESOURCE/NAME as kubectl accepts it.
 int ListUnlabeledSources(MigrationSite& site, const migrate::Installation& found,
                          DiagnosticSink& sink) {
   if (!found.kyverno[migrate::Component::kAdmission]) return kExitClean;

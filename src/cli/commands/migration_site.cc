@@ -33,7 +33,8 @@ base::Result<migrate::Installation> MigrationSite::ReadInstallation(base::Arena&
 
 const migrate::Survey* MigrationSite::Survey(const migrate::Installation& found) {
   migrate::Survey& survey = survey_.emplace(cluster_->client(), found);
-  // Whoever compares the file with the plan's reports its errors.
+  // Errors in my-values.yaml are ignored here. The code that compares it with the plan's values
+  // reports them.
   survey.own_values =
       migrate::ReadPlanFile(args_.migrate.directory, "my-values.yaml", survey.arena).value_or({});
   if (const base::Result<void> read = survey.Read(); !read.ok()) {

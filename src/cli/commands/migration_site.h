@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_CLI_COMMANDS_MIGRATION_SITE_H_
 #define PORTCULLIS_CLI_COMMANDS_MIGRATION_SITE_H_
 
-// The cluster of `migrate plan` and `migrate status`, with its policies loaded as the planned
-// server would load them. One thread.
+// Gives `migrate plan` and `migrate status` access to the cluster, and loads its policies as the
+// planned Portcullis server would. Not thread-safe.
 
 #include <memory>
 #include <optional>
@@ -16,24 +16,26 @@ namespace portcullis::cli {
 
 class MigrationSite {
  public:
-  // `sink` is borrowed, and gets what cannot be read.
+  // `sink` is borrowed. It receives the errors from reading the cluster.
   MigrationSite(Args args, DiagnosticSink& sink);
 
-  // False after an error.
+  // Connects to the cluster. Returns false after reporting an error.
   bool Connect();
   pipeline::LiveCluster& cluster() { return *cluster_; }
   base::Result<migrate::Installation> ReadInstallation(base::Arena& arena);
-  // Call it once. `found` is borrowed, and has Kyverno's admission controller. Null after an error.
+  // Reads Kyverno's settings and loads the policies. Returns null after reporting an error. Call it
+  // only once. `found` is borrowed, and must include Kyverno's admission controller.
   const migrate::Survey* Survey(const migrate::Installation& found);
 
-  // In place of Survey: the policies as the installed server loads them. `portcullis` has its
-  // webhook. Null after an error.
+  // Loads the policies as the installed Portcullis server does. Returns null after reporting an
+  // error. Call it instead of Survey. `portcullis.webhook` must be set.
   const background::PolicyView* LoadInstalled(const migrate::Portcullis& portcullis);
 
  private:
-  Args args_;  // the cluster sees later changes
+  Args args_;  // `cluster_` refers to this member, so it sees later changes to the options.
   DiagnosticSink& sink_;
-  // A policy that does not load is a finding, and not an error of the run.
+  // This sink discards load errors, because a policy that does not load is a migration finding and
+  // not an error of the run.
   DiagnosticSink unshown_{nullptr, {}};
   Inputs inputs_;
   std::shared_ptr<pipeline::LiveCluster> cluster_;

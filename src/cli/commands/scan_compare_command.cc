@@ -1,5 +1,5 @@
-// `scan --compare-reports`: where the reports controller would disagree with the reports in a
-// cluster (docs/scan.md).
+// `scan --compare-reports` lists the results in which Portcullis's reports controller would
+// disagree with the reports stored in a cluster (docs/scan.md).
 
 #include <unistd.h>
 #include <functional>

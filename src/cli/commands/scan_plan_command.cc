@@ -1,4 +1,4 @@
-// `scan --plan`: what the controllers would write, as a diff (docs/scan.md).
+// `scan --plan` prints the changes that the controllers would make, as a diff (docs/scan.md).
 
 #include <unistd.h>
 #include <cstddef>
@@ -23,7 +23,8 @@ using doc::Value;
 
 constexpr std::string_view kPlanVerbs[] = {"create", "update", "delete"};
 
-// Masking alone would hide which values of a Secret change.
+// Marks the values of a masked Secret that change. Otherwise the diff would show `***` on both
+// sides and hide the change.
 Value MarkChangedData(Value masked, const background::Change& change, base::Arena& arena) {
   const Value before = doc::MapAt(change.before, "data");
   const Value after = doc::MapAt(change.after, "data");
@@ -114,7 +115,7 @@ int RunScanPlan(const Args& args) {
     ++counts[static_cast<std::size_t>(change.verb)];
     PrintChange(args, cause, change, output);
   };
-  std::size_t left = 0;  // the items that are no changes
+  std::size_t left = 0;  // counts held and unclaimed objects, which are not changes
   plan.hold = [&](const std::string& cause, const background::Hold& hold) {
     ++left;
     PrintLeft("hold", cause, hold.object.ref, DetailOf(hold), RemedyFor(hold), output);
@@ -130,7 +131,8 @@ int RunScanPlan(const Args& args) {
   plan.includes = [&](const Value& object) {
     const report::ResourceId id = report::IdOf(object);
     cluster.NoteProgress(id.kind);
-    // A Namespace triggers most of what is generated in it.
+    // With --namespace, include the selected Namespace objects too, because a Namespace is the
+    // trigger for most objects that are generated in it.
     return cluster.Selects(
         id.kind == "Namespace" && !args.scan.namespaces.empty() ? id.name : id.ns, id.name);
   };

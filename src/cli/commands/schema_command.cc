@@ -1,4 +1,5 @@
-// `schema`: prints a JSON Schema for editors, or the names of all.
+// `schema` prints a JSON Schema for editors. Without an argument, it lists the names of all
+// schemas.
 
 #include <cstdio>
 #include <string>

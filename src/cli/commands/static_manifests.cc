@@ -23,7 +23,8 @@ void RefuseStatic(const input::Document& document, const std::string& path, std:
   sink.Error(error);
 }
 
-// The kind that the admission plugin of a document is named after; empty for other kinds.
+// Returns the kind that identifies the document's admission plugin. For a binding, that is the kind
+// of its policy. Returns "" if the kind cannot be a static manifest.
 std::string_view PluginKindOf(const input::Document& document) {
   if (!document.api_version.starts_with("admissionregistration.k8s.io/")) return {};
   for (const std::string_view kind :
@@ -39,7 +40,8 @@ std::string_view BoundPolicyName(const input::Document& document) {
   return spec == nullptr ? "" : spec->StringAt("policyName");
 }
 
-// The server ignores subdirectories and other file types, but not hidden files.
+// Returns the files that the API server would read from `directory`. It reads YAML and JSON files,
+// including hidden ones, and ignores subdirectories.
 std::vector<std::string> StaticFiles(const std::string& directory, DiagnosticSink& sink) {
   namespace fs = std::filesystem;
   std::vector<std::string> files;
@@ -60,13 +62,14 @@ std::vector<std::string> StaticFiles(const std::string& directory, DiagnosticSin
   return files;
 }
 
-// Unlike kubectl, the server does not skip a document that has only comments or a `---`.
+// Reports YAML documents that have only comments or a `---`. kubectl skips them, but the API server
+// rejects them.
 void CheckEmptyDocuments(const std::string& file, DiagnosticSink& sink) {
   const std::string text = pipeline::ReadText(file).value_or("") + "\n";
   base::Error error(base::ErrorCode::kRequired, "a static manifest may not have an empty document");
   error.hint =
       "the API server does not start: remove the extra `---`, or move the comment below it";
-  bool is_open = false;  // the document has a line
+  bool is_open = false;  // true once the current document has a line
   bool has_content = false;
   const auto close = [&] {
     if (error.span.line != 0 && !has_content) sink.Error(error);
@@ -96,7 +99,7 @@ void AddStaticDirectory(const std::string& directory, Inputs& inputs, Diagnostic
   for (const std::string& file : files) CheckEmptyDocuments(file, sink);
   const std::vector<input::Document> documents = inputs.Read(files);
   std::string_view plugin;
-  std::set<std::pair<std::string_view, std::string_view>> names;  // with their kinds
+  std::set<std::pair<std::string_view, std::string_view>> names;  // pairs of kind and name
   std::vector<const input::Document*> bindings;
   for (const input::Document& document : documents) {
     const std::string_view own = PluginKindOf(document);

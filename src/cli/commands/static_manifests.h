@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_CLI_COMMANDS_STATIC_MANIFESTS_H_
 #define PORTCULLIS_CLI_COMMANDS_STATIC_MANIFESTS_H_
 
-// `check` on the admission policies and webhook configurations that an API server reads from a
-// `staticManifestsDir` (KEP-5793). It does not start if one of these rules is broken.
+// This part of `check` validates static manifests: the admission policies and webhook
+// configurations that an API server reads from a `staticManifestsDir` (KEP-5793). The API server
+// does not start if they break one of these rules.
 
 #include <span>
 #include <string>
@@ -13,13 +14,15 @@
 
 namespace portcullis::cli {
 
-// Whether the name ends in `.static.k8s.io`, which only a static manifest may.
+// Returns true if the object is an admission policy, binding or webhook configuration whose name
+// ends in `.static.k8s.io`. Only static manifests may use that suffix.
 bool HasStaticName(const input::Document& document);
 
-// The rules for one object.
+// Reports each rule for static manifests that this object breaks.
 void CheckStaticObject(const input::Document& document, DiagnosticSink& sink);
 
-// Reads each directory as the server does, applies all rules, and adds its objects as policies.
+// Reads each directory as the API server does, checks all rules for static manifests, and adds the
+// objects to `inputs` as policies.
 void AddStaticManifests(std::span<const std::string> directories, Inputs& inputs,
                         DiagnosticSink& sink);
 

@@ -22,7 +22,8 @@ namespace {
 
 using doc::Value;
 
-// A Pod may repeat the value of a Secret anywhere. Readers bound how deep documents are.
+// Masks the values of Secrets in every string, because a Pod may repeat such a value in any field.
+// The recursion is safe, because the parsers limit the depth of documents.
 Value WithMaskedStrings(const Value& value, const input::SecretMask& secrets, base::Arena& arena) {
   if (value.is_string())
     return doc::MakeString(arena, secrets.Masked(std::string(value.as_string())));
@@ -38,7 +39,8 @@ Value WithMaskedStrings(const Value& value, const input::SecretMask& secrets, ba
   return members.Build(arena);
 }
 
-// YAML with one line for each container. Only the maps along `path` are written as blocks.
+// Returns compact YAML with one line for each container. Only the maps along `path` are written in
+// block style.
 std::string CompactYaml(const Value& map, doc::PathView path, const std::string& indent = {}) {
   std::string out;
   for (const auto& [key, value] : map.as_map()) {
@@ -56,7 +58,7 @@ std::string CompactYaml(const Value& map, doc::PathView path, const std::string&
   return out;
 }
 
-// The strategic merge patch with which a client makes the request.
+// Returns the patch that a client would send to a subresource to make the gap's request.
 Value PatchOf(const gaps::Gap& gap, base::Arena& arena) {
   const Value spec = doc::MapAt(gap.object, "spec");
   const auto patch = [&](const char* field, const Value& value) {
@@ -83,7 +85,7 @@ std::string RequestText(const gaps::Gap& gap, base::Arena& arena) {
   if (gap.subresource.empty()) return CompactYaml(gap.object, path);
   const Value metadata = doc::MapAt(gap.object, "metadata");
   const std::string_view ns = metadata.StringAt("namespace");
-  // Custom resources take no strategic merge patches.
+  // Scaling uses `--type merge`, because custom resources do not accept strategic merge patches.
   const bool scales = gap.move == testfile::Move::kScale;
   return CompactYaml(gap.old_object, path) + "# then: kubectl patch " +
          base::ShellWord(go::ToLower(gap.object.StringAt("kind"))) + " " +
@@ -140,7 +142,8 @@ void GapCollector::Add(GapsOfTest next) {
     if (std::ranges::count(known.gaps, gap.move, &report::TestGap::move) == 0)
       known.gaps.push_back(std::move(gap));
   }
-  // A test that could try the policy says more than one that could not.
+  // Prefer the `not_tried` text of a test that could try the policy, because it is more
+  // informative.
   if (next.is_tried && (!known.is_tried || known.not_tried.empty()))
     known.not_tried = std::move(next.not_tried);
   known.is_tried = known.is_tried || next.is_tried;

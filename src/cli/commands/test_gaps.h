@@ -1,7 +1,9 @@
 #ifndef PORTCULLIS_CLI_COMMANDS_TEST_GAPS_H_
 #define PORTCULLIS_CLI_COMMANDS_TEST_GAPS_H_
 
-// `test --gaps`: turns what the search has found in each test into one report. One thread.
+// `test --gaps` moves the violations in a test to other places, such as an init container. A gap is
+// a moved violation that the policy admits. This file merges the gaps of all tests into one report.
+// Not thread-safe.
 
 #include <cstddef>
 #include <cstdint>
@@ -18,11 +20,12 @@
 
 namespace portcullis::cli {
 
-// What one test shows of one policy. It borrows nothing, and has no values of Secrets.
+// Holds the gaps that one test has found in one policy. It owns its data, and contains no values of
+// Secrets.
 struct GapsOfTest {
   std::string policy;
   base::SourceSpan place;
-  std::vector<report::TestGap> gaps;  // apart from the intended ones
+  std::vector<report::TestGap> gaps;  // without those that the test declares as intended
   bool is_tried = false;
   std::string not_tried;
 };
@@ -30,7 +33,8 @@ struct GapsOfTest {
 GapsOfTest DescribeGaps(const gaps::PolicyGaps& found, const testfile::IntendedGaps& intended,
                         const input::SecretMask& secrets);
 
-// Several tests may load one policy. It still gets at most one report for each move.
+// Merges the gaps of all tests. Even if several tests load a policy, it gets at most one gap for
+// each way of moving a violation.
 class GapCollector {
  public:
   void Add(GapsOfTest next);
@@ -38,7 +42,7 @@ class GapCollector {
 
  private:
   std::vector<GapsOfTest> policies_;
-  // Positions in that list, by file, line and name.
+  // Indexes into `policies_`, keyed by the policy's file, line and name.
   std::map<std::tuple<std::string, std::uint32_t, std::string>, std::size_t> positions_;
 };
 

@@ -1,4 +1,5 @@
-// `triggers list` and `triggers retry`: the backlog of the controllers (docs/controllers.md).
+// `triggers list` shows the controllers' pending and failed work, and `triggers retry` retries the
+// failed work (docs/controllers.md).
 
 #include <unistd.h>
 
@@ -26,7 +27,7 @@ namespace {
 
 using doc::MapWithoutUnset;
 
-// Returns whether any trigger has failed.
+// Prints the controllers' backlog. Returns true if any trigger has failed.
 bool PrintBacklog(const Args& args, const background::Backlog& backlog) {
   ItemOutput output(args.format, "portcullis/triggers/v1", "items");
   for (const background::Backlog::Item& item : backlog.items()) {

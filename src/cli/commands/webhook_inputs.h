@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_CLI_COMMANDS_WEBHOOK_INPUTS_H_
 #define PORTCULLIS_CLI_COMMANDS_WEBHOOK_INPUTS_H_
 
-// `webhooks check` and `webhooks route` take whole rendered charts, and skip the objects that they
-// do not need. This keeps them from skipping a configuration with a mistake in its type. Pure.
+// `webhooks check` and `webhooks route` accept whole rendered charts, and skip the objects that
+// they do not need. This check keeps them from skipping a webhook configuration with a wrong
+// apiVersion or kind. It has no side effects.
 
 #include <optional>
 
@@ -11,7 +12,8 @@
 
 namespace portcullis::cli {
 
-// What to report if `document`, which is no webhook configuration, was probably meant to be one.
+// Returns an error if `document`, which is not a webhook configuration, was probably meant to be
+// one.
 std::optional<base::Error> MistypedConfiguration(const input::Document& document,
                                                  const schema::TypeTable& types);
 

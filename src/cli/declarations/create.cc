@@ -1,4 +1,4 @@
-// `create`. Its flags have the names that `kyverno create` gives them.
+// Declares `create`. Its flags have the same names as in `kyverno create`.
 
 #include <string>
 #include <string_view>
@@ -12,7 +12,7 @@
 namespace portcullis::cli {
 namespace {
 
-// A subcommand, whose flags collect their words in CreateArgs::options.
+// Declares a subcommand of `create`, whose flags store their values in CreateArgs::options.
 class Creation {
  public:
   Creation(Command& create, Args& args, About about)

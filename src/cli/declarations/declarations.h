@@ -1,14 +1,14 @@
 #ifndef PORTCULLIS_CLI_DECLARATIONS_DECLARATIONS_H_
 #define PORTCULLIS_CLI_DECLARATIONS_DECLARATIONS_H_
 
-// One function for each command of the program. It declares the flags, the help, the exit statuses
-// and the function that runs (cli/args/command.h). The declarations point into `parsed`.
+// Each function here declares one command of the program: its flags, help, exit statuses and the
+// function that runs it (cli/args/command.h). The declarations point into `parsed`.
 
 #include "cli/args/command.h"
 
 namespace portcullis::cli {
 
-// All of those below, under the headings of the help.
+// Declares all the commands below, grouped under the headings of the help.
 void DeclareProgram(Command& program, Parsed& parsed);
 
 void DeclareApply(Command& program, Parsed& parsed);

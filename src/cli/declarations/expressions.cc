@@ -1,4 +1,4 @@
-// `cel` and `jp`, which try one expression.
+// Declares `cel` and `jp`, which let the user try out a CEL or JMESPath expression.
 
 #include "cli/commands/commands.h"
 #include "cli/declarations/declarations.h"

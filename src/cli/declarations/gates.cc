@@ -1,4 +1,4 @@
-// `apply`, `validate` and `scan`, whose findings decide whether a pipeline goes on.
+// Declares `apply`, `validate` and `scan`, whose findings decide whether a CI pipeline continues.
 
 #include <charconv>
 #include <cstdint>
@@ -27,7 +27,7 @@ void AddReports(Command& command, Parsed& parsed, OutputUse use) {
   command.outputs = use;
 }
 
-// Which results of policies count, and how they are shown.
+// Adds the flags that choose which policy results count, and how they are shown.
 void AddPolicyResults(Command& command, Parsed& parsed) {
   Args& args = parsed.args;
   pipeline::ApplyOptions& apply = args.apply;
@@ -104,7 +104,8 @@ void FinishPolicyResults(const Command& command, Parsed& parsed) {
                  " cannot be combined with --output-format table", parsed);
 }
 
-// Unlike -o, these say whether the path is a file or a directory.
+// Adds --output-file and --output-dir. Unlike -o, they say whether the path is a file or a
+// directory.
 void AddObjectOutputs(const FlagGroup& flags, Args& args) {
   const auto write_to = [&args](bool is_file) {
     return [&args, is_file](const std::string& path) {
@@ -137,7 +138,7 @@ void AddBaseline(Command& command, Args& args) {
   flags.Add("--show-ignored", &apply.show_ignored, "list suppressed findings");
 }
 
-// For the commands that check a repository.
+// Adds the flags that the commands which check a repository have in common.
 void AddRepository(Command& command, Parsed& parsed, ConfigUse use) {
   Args& args = parsed.args;
   AddConfig(command, parsed, use);
@@ -241,7 +242,7 @@ void DeclareApply(Command& program, Parsed& parsed) {
     args.evaluation = {.assumes_pss = true, .has_gate = true, .warns_of_pods = true};
     FinishPolicyResults(command, parsed);
     FinishClusterFlag(command, parsed);
-    // The API server has accepted the objects of a cluster.
+    // With --cluster, objects are not validated, because the API server has already accepted them.
     if (args.scan.enabled) {
       command.Refuse({"--operation", "--check-pods"}, " cannot be combined with --cluster", parsed);
     } else if (parsed.validate != "off") {
@@ -249,9 +250,11 @@ void DeclareApply(Command& program, Parsed& parsed) {
                                                         : pipeline::ValidateMode::kWarn;
     }
     if (!args.apply.post_renderer) return;
-    args.search.gitops = false;  // the output goes to the cluster without substitution
+    // No Flux variables are substituted, because the output goes straight to the cluster.
+    args.search.gitops = false;
     if (args.resources.empty()) args.resources.emplace_back("-");
-    // What a cluster would take must not stop an installation.
+    // A post-renderer must not stop an installation that the cluster would admit, so Audit
+    // violations and empty input do not fail the run.
     args.apply.audit_warn = true;
     args.allow_empty = true;
   };

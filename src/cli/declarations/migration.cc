@@ -1,4 +1,5 @@
-// `migrate` and `convert`, which lead away from Kyverno and its classic policies.
+// Declares `migrate` and `convert`, which help users to move away from Kyverno and its classic
+// policies.
 
 #include <algorithm>
 #include <string>
@@ -11,7 +12,8 @@
 namespace portcullis::cli {
 namespace {
 
-// The defaults complete the descriptions.
+// Adds the flags for the namespaces of Portcullis and Kyverno. `ours` and `theirs` describe their
+// defaults in the help.
 void AddEngineNamespaces(FlagGroup flags, MigrateArgs& migrate, const std::string& ours,
                          const std::string& theirs) {
   flags.Add("-n,--namespace NAME", &migrate.ns, "namespace of Portcullis (default: " + ours + ")")
@@ -49,7 +51,7 @@ void DeclareMigrateCheck(Command& migrate, Parsed& parsed) {
   AddOutput(command, parsed);
   command.Group(kResultsGroup).Add("-q,--quiet", &args.quiet, "show no notes");
   AddSearch(command, args);
-  // For the authors of the table of differences.
+  // These hidden flags are for the authors of src/differences/table.
   const FlagGroup hidden = command.Group(kHiddenGroup);
   hidden.Add("--table PATH", &args.migrate.table, "");
   hidden.Add("--mismatches PATH", &args.migrate.mismatches, "");

@@ -1,4 +1,4 @@
-// The commands for the authors of policies.
+// Declares the commands for policy authors.
 
 #include "cli/commands/commands.h"
 #include "cli/declarations/declarations.h"
@@ -30,7 +30,8 @@ void DeclareExplain(Command& program, Parsed& parsed) {
            "also explain the Pod that the controller of each workload would create");
   AddConfig(command, parsed, ConfigUse::kInputs);
   AddOutput(command, parsed);
-  // It shows one evaluation, and warns of the others.
+  // If a lookup finds several equally near definitions of an object, `explain` shows the evaluation
+  // with one of them and only warns about the others.
   command.finish = [&] { args.evaluation = {.assumes_pss = true, .checks_rivals = false}; };
 }
 

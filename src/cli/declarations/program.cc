@@ -1,4 +1,4 @@
-// The list of commands, and those that are about the program itself.
+// Lists all commands, and declares those that are about the program itself, such as `version`.
 
 #include <cstdio>
 #include <string>
@@ -88,7 +88,7 @@ void DeclareProgram(Command& program, Parsed& parsed) {
     if (command.name == "test" || command.name == "jp" || command.name == "create")
       AcceptUnusedKubeconfig(command, parsed);
   }
-  // The parser itself answers these two.
+  // The parser handles `help` and --version itself, so they need no function to run.
   program.Add({.name = "help", .summary = "Show all flags of a command"});
   program.Group().Add("--version", [] {}, "print the version");
 }

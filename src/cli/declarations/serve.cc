@@ -1,4 +1,4 @@
-// `serve`.
+// Declares `serve` and its flags.
 
 #include "cli/commands/commands.h"
 #include "cli/declarations/declarations.h"
@@ -153,7 +153,8 @@ void AddServeAddress(FlagGroup flags, ServeArgs& serve) {
   flags.Add("--key FILE", &serve.key, "PEM file with the TLS key");
   flags.Add("--write-cert FILE", &serve.write_certificate,
             "write the self-signed certificate to this file, for clients to trust");
-  // An empty value, as from an unset shell variable, must not turn the check off.
+  // Reject an empty value, as from an unset shell variable, because it would turn off the check of
+  // client certificates.
   const auto requires_value = [](const std::string& word) {
     return std::string(word.empty() ? "the value is empty" : "");
   };

@@ -1,4 +1,4 @@
-// The tools around the server: `review`, `webhooks`, `triggers` and `crds`.
+// Declares the commands that go with the server: `review`, `webhooks`, `triggers` and `crds`.
 
 #include "cli/commands/commands.h"
 #include "cli/declarations/declarations.h"

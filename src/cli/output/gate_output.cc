@@ -39,7 +39,8 @@ GateOutput::GateOutput(const Args& args)
   for (const base::Error& problem : outputs_.problems()) diagnostics_.Error(problem);
 }
 
-// Windows line ends and a byte order mark cannot act, and `git apply` needs them as they are.
+// Prints the diff with control characters made harmless. Windows line endings and a byte order mark
+// are printed unchanged, because they cannot control a terminal and `git apply` needs them.
 void GateOutput::AddDiff(std::string_view diff) {
   constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
   while (!diff.empty()) {
@@ -56,7 +57,8 @@ void GateOutput::AddDiff(std::string_view diff) {
 }
 
 void GateOutput::Finish(const pipeline::Conclusion& conclusion) {
-  // Text ends with the findings or their count, so those alone need no further line.
+  // Text output already ends with the findings or their count, so it needs closing lines only if
+  // the run fails for another reason.
   const auto closing = [&] {
     const report::Ending& ending = *conclusion.summary().ending;
     return is_text_ && !ending.has_other_causes() ? "" : report::ClosingLines(ending);
@@ -64,7 +66,8 @@ void GateOutput::Finish(const pipeline::Conclusion& conclusion) {
   outputs_.Finish(
       conclusion.summary, [this](const base::Error& error) { diagnostics_.Error(error); },
       [&] { diagnostics_.Finish(closing().empty() ? 0 : 1); });
-  // Nobody installs what was not checked as a whole.
+  // Print the post-renderer's manifests only if the whole run passed, so that unchecked objects are
+  // never installed.
   const std::string_view manifests = conclusion.manifests;
   if (conclusion.summary().ending->status() == pipeline::kExitClean && !manifests.empty())
     std::fwrite(manifests.data(), 1, manifests.size(), stdout);
@@ -73,7 +76,8 @@ void GateOutput::Finish(const pipeline::Conclusion& conclusion) {
     std::clearerr(stdout);
   }
   for (const std::string& line : conclusion.remarks) report::PrintLine(line, stderr);
-  // -q has hidden the warnings and the counts that would say so.
+  // With -q, the warnings and counts about unchecked inputs are hidden, so print one warning
+  // instead.
   if (diagnostics_.shows_errors_only()) WarnOfUnchecked(*conclusion.summary().ending);
   report::PrintText(closing(), stderr);
 }

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_CLI_OUTPUT_GATE_OUTPUT_H_
 #define PORTCULLIS_CLI_OUTPUT_GATE_OUTPUT_H_
 
-// The results of `apply`, `validate` and `scan` on the standard streams and in report files. One
-// thread.
+// Writes the results of `apply`, `validate` and `scan` to the standard streams and to report files.
+// Not thread-safe.
 
 #include <string_view>
 
@@ -15,7 +15,7 @@ namespace portcullis::cli {
 
 class GateOutput final : public pipeline::ResultSink {
  public:
-  // Opens the report files. One that cannot be opened is an error of the run.
+  // Opens the report files. A file that cannot be opened is reported as an error of the run.
   explicit GateOutput(const Args& args);
 
   report::Writer& writer() override { return *outputs_.writer(); }

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_CLI_OUTPUT_ITEM_OUTPUT_H_
 #define PORTCULLIS_CLI_OUTPUT_ITEM_OUTPUT_H_
 
-// Streams the list that `scan --plan` or `--compare-reports` prints, as text, JSON or YAML. One
-// thread.
+// Streams the list that `scan --plan` or `scan --compare-reports` prints, as text, JSON or YAML.
+// Not thread-safe.
 
 #include <cstddef>
 #include <string>
@@ -17,7 +17,7 @@ class ItemOutput {
  public:
   ItemOutput(std::string format, const std::string& schema, const std::string& list);
 
-  // `text` is for people and `fields` for programs.
+  // Prints one item. The text format prints `text`, and JSON and YAML print `fields`.
   void Add(const std::string& text, const doc::Value& fields);
   void Finish(std::initializer_list<std::pair<std::string_view, std::size_t>> counts);
   std::size_t size() const { return size_; }
