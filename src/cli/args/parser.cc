@@ -314,7 +314,7 @@ class Reading {
 
 // Completes `parsed.args` from the intermediate values in `parsed`. Returns an error message if the
 // flags conflict, and otherwise "".
-std::string SettleWords(const Command& command, Parsed& parsed) {
+std::string CompleteArgs(const Command& command, Parsed& parsed) {
   Args& args = parsed.args;
   args.defaulting = parsed.defaulting == "on";
   args.report_as_json = parsed.report_format == "json";
@@ -412,7 +412,7 @@ Args ParseWords(const std::vector<std::string>& words, bool verbose, Declare dec
     // values, because they are an error without --render.
     if (revision != nullptr && !whole.args.search.render)
       whole.args.search.helm_values = whole.args.search.helm_set = {};
-    const std::string problem = SettleWords(command, whole);
+    const std::string problem = CompleteArgs(command, whole);
     if (!problem.empty()) report::PrintLine("error: " + problem, stderr);
     out = std::move(whole.args);
     return problem.empty();

@@ -84,7 +84,7 @@ class ConvertRun {
                              .show_progress = std::bind_front(&ConvertRun::ShowProgress, this)});
     for (std::size_t i = 0; i < conversions_.size(); ++i)
       TakeConversion(inputs_.policies()[i], conversions_[i]);
-    for (const input::Document& exception : inputs_.exceptions()) NoteIfAlone(exception);
+    for (const input::Document& exception : inputs_.exceptions()) DeclineIfOrphaned(exception);
     if (writes_files()) {
       ReplaceClassicDocuments();
       ReplaceTests();
@@ -230,7 +230,7 @@ class ConvertRun {
     sink_.Advice(note);
   }
 
-  void NoteIfAlone(const input::Document& exception) {
+  void DeclineIfOrphaned(const input::Document& exception) {
     const auto is_named = [&](const input::Document& policy) {
       return convert::RefersTo(exception, policy);
     };

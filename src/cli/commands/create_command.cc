@@ -332,17 +332,17 @@ class Scaffold {
     if (go::ParseUnixNanoseconds(text)) return text;
     if (std::string midnight = text + "T00:00:00Z"; go::ParseUnixNanoseconds(midnight))
       return midnight;
-    std::int64_t duration = go::ParseGoDuration(text).value_or(0);
+    std::int64_t duration_ns = go::ParseGoDuration(text).value_or(0);
     if (std::int64_t days = 0; text.ends_with('d') &&
                                go::ParseInt(std::string_view(text).substr(0, text.size() - 1),
                                             days) == go::NumberStatus::kOk &&
                                days > 0 && days < INT32_MAX)
-      duration = go::ParseGoDuration(std::to_string(days * 24) + "h").value_or(0);
-    if (duration <= 0)
+      duration_ns = go::ParseGoDuration(std::to_string(days * 24) + "h").value_or(0);
+    if (duration_ns <= 0)
       error_ =
           "--expires: expected a time such as 2026-01-31 or 2026-01-31T12:00:00Z, a duration such "
           "as 48h or 30d, or never";
-    return go::FormatTimeAfter(now_ns_, duration);
+    return go::FormatTimeAfter(now_ns_, duration_ns);
   }
 
   void ClusterRole() {

@@ -230,16 +230,16 @@ UncheckedChanges CompareUnchecked(const std::vector<UncheckedPart>& before,
                                   const std::vector<UncheckedPart>& after, DiagnosticSink& old_sink,
                                   DiagnosticSink& new_sink) {
   UncheckedChanges out;
-  std::set<decltype(InputOf(after.front()))> told;
+  std::set<decltype(InputOf(after.front()))> reported_inputs;
   // An input that still fails to build is reported as an error, so it needs no warning.
   for (const UncheckedPart& part : after) {
-    if (part.failure && !part.is_accepted) told.insert(InputOf(part));
+    if (part.failure && !part.is_accepted) reported_inputs.insert(InputOf(part));
   }
   for (const UncheckedPart& part : before) {
-    if (part.failure && told.contains(InputOf(part))) old_sink.Error(*part.failure);
+    if (part.failure && reported_inputs.contains(InputOf(part))) old_sink.Error(*part.failure);
   }
-  const auto tell = [&](const UncheckedPart& part, DiagnosticSink& sink, const char* text) {
-    if (!told.insert(InputOf(part)).second) return;
+  const auto warn_once = [&](const UncheckedPart& part, DiagnosticSink& sink, const char* text) {
+    if (!reported_inputs.insert(InputOf(part)).second) return;
     base::Error warning = part.description;
     warning.hint = std::exchange(warning.message, NameOfPart(part) + text);
     sink.Advice(warning);
@@ -254,9 +254,9 @@ UncheckedChanges CompareUnchecked(const std::vector<UncheckedPart>& before,
     if (part.has_changed_files) changed.push_back(&part);
   }
   for (const UncheckedPart* part : changed)
-    tell(*part, new_sink, " has changed, but was not fully checked");
+    warn_once(*part, new_sink, " has changed, but was not fully checked");
   for (const UncheckedPart* part : old_parts)
-    tell(*part, old_sink, " was not checked on the old side, and has changed or is gone");
+    warn_once(*part, old_sink, " was not checked on the old side, and has changed or is gone");
   out.causes = CausesFor(WithNewDigests(before, after));
   return out;
 }

@@ -289,8 +289,8 @@ int ListUnlabeledSources(MigrationSite& site, const migrate::Installation& found
 int RunMigrateStatus(const Args& args) {
   DiagnosticSink sink(nullptr, ConsoleOf(args));
   sink.ShowErrorsOnly();
-  std::int64_t wait = 0;
-  if (!go::ParseGoDuration(args.migrate.wait, wait)) {
+  std::int64_t wait_ns = 0;
+  if (!go::ParseGoDuration(args.migrate.wait, wait_ns)) {
     sink.Error({base::ErrorCode::kInvalid, "--wait: expected a duration such as 90s or 5m"});
     return kExitInput;
   }
@@ -299,14 +299,14 @@ int RunMigrateStatus(const Args& args) {
   if (!site.Connect()) return kExitInput;
   const auto start = std::chrono::steady_clock::now();
   base::Result<MigrationVerdict> verdict = JudgeMigration(args, site, arena);
-  for (std::string told;
-       std::chrono::steady_clock::now() - start < std::chrono::nanoseconds(wait);) {
+  for (std::string last_reason;
+       std::chrono::steady_clock::now() - start < std::chrono::nanoseconds(wait_ns);) {
     if (verdict.ok() ? verdict->obstacles.empty() : !background::IsTransient(verdict.error()))
       break;
     const std::string reason =
         verdict.ok() ? base::Join(verdict->obstacles, "; ") : verdict.error().message;
-    if (reason != told) report::PrintLine("waiting: " + reason, stderr);
-    told = reason;
+    if (reason != last_reason) report::PrintLine("waiting: " + reason, stderr);
+    last_reason = reason;
     std::this_thread::sleep_for(std::chrono::seconds(1));
     arena.Reset();
     verdict = JudgeMigration(args, site, arena);

@@ -46,9 +46,9 @@ Value ResourceOfChange(const background::ObjectRef& ref, base::Arena& arena) {
 }
 
 // Prints an object that the controllers leave to the user. `action` is "hold" or "unclaimed".
-void PrintLeft(const std::string& action, const std::string& cause,
-               const background::ObjectRef& object, const std::string& reason,
-               const background::Remedy& remedy, ItemOutput& output) {
+void PrintHeldOrUnclaimed(const std::string& action, const std::string& cause,
+                          const background::ObjectRef& object, const std::string& reason,
+                          const background::Remedy& remedy, ItemOutput& output) {
   base::Arena arena;
   output.Add(
       action + " " + object.Describe() + " (" + cause + "): " + reason + "\n" + remedy.Lines(),
@@ -118,12 +118,12 @@ int RunScanPlan(const Args& args) {
   std::size_t left = 0;  // counts held and unclaimed objects, which are not changes
   plan.hold = [&](const std::string& cause, const background::Hold& hold) {
     ++left;
-    PrintLeft("hold", cause, hold.object.ref, DetailOf(hold), RemedyFor(hold), output);
+    PrintHeldOrUnclaimed("hold", cause, hold.object.ref, DetailOf(hold), RemedyFor(hold), output);
   };
   plan.unclaimed = [&](const std::string& cause, const background::ObjectRef& object,
                        const std::string& reason) {
     ++left;
-    PrintLeft("unclaimed", cause, object, reason, KeepOrDelete(object), output);
+    PrintHeldOrUnclaimed("unclaimed", cause, object, reason, KeepOrDelete(object), output);
   };
   plan.problem = [&](const std::string& cause, const base::Error& error) {
     sink.Error({error.code, cause + ": " + error.message});
