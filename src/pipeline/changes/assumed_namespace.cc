@@ -17,14 +17,14 @@ constexpr std::string_view kPathsOfNamespace[] = {
     "request/namespace", "object/metadata/namespace", "namespaceObject/metadata/name",
     "namespaceObject/metadata/labels/kubernetes.io~1metadata.name"};
 
-// Adds each name in a constant such as `prod-*` or `a | b`, and one that only starts with it.
-// False if it has another wildcard.
+// Adds to `names` each name in a policy's constant, such as `prod-*` or `a | b`, and a longer name
+// with the same prefix. Returns false if a name has a wildcard other than a final `*` or `?*`.
 bool AddNames(std::string_view constant, std::set<std::string>& names) {
   constexpr std::string_view kCharacters = "abcdefghijklmnopqrstuvwxyz0123456789-*?";
   while (!constant.empty()) {
     std::string_view name = constant.substr(0, constant.find_first_not_of(kCharacters));
     constant.remove_prefix(std::min(name.size() + 1, constant.size()));
-    // `?*` is how patterns say "any".
+    // In Kyverno's patterns, `?*` matches any text that is not empty.
     if (name.ends_with('*')) name.remove_suffix(name.ends_with("?*") ? 2 : 1);
     if (name.find_first_of("*?") != name.npos) return false;
     if (!name.empty()) names.insert({std::string(name), std::string(name) + "x"});
@@ -42,7 +42,8 @@ bool IsDenial(const policy::ResultRow& row) {
 bool DiffersByNamespace(const Value& assumed, const Value& other,
                         const std::function<Value()>& again) {
   if (doc::DataEqual(other, assumed)) return false;
-  // A random value differs in every evaluation, so then only a copy of the name is evidence.
+  // A mutation that writes a random value gives a different result in every evaluation. In that
+  // case, the namespace counts as the cause only if the result contains its name.
   return doc::DataEqual(again(), assumed) ||
          json::ToString(other).find(kOtherNamespace) != std::string::npos;
 }
@@ -89,7 +90,7 @@ void AssumedNamespaceCheck::Check(const input::Document& document,
            });
   };
   const policy::PolicyInfo* untried = nullptr;
-  // The engine asks this about each policy for the object's kind.
+  // The engine calls this filter for each policy that applies to the object's kind.
   const auto note_untried = [&](const policy::PolicyInfo& policy) {
     if ((has_untried_exception_ && !policy.exceptions.empty()) ||
         untried_.contains(session_.policies().Find(policy.span)))

@@ -22,7 +22,8 @@ bool IsImageCheck(const policy::ResultRow& row, world::PolicySources& sources) {
   if (row.policy->type->verb == policy::Verb::kVerifyImages ||
       row.policy_path.find(".verifyImages[") != std::string_view::npos)
     return true;
-  // An error of the whole rule names no entry of it.
+  // An error of a whole rule has no `verifyImages` entry in its path, so look the rule up in the
+  // policy.
   const world::PolicySource* source = sources.Find(row.policy->span);
   const doc::Value* spec = source == nullptr ? nullptr : doc::Member(source->document.root, "spec");
   return spec != nullptr &&

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_PIPELINE_CHANGES_FIX_IMAGES_H_
 #define PORTCULLIS_PIPELINE_CHANGES_FIX_IMAGES_H_
 
-// Which changes of image verification belong in a manifest: only the digests of verified images.
-// One thread.
+// Decides which changes made by image verification may be written to a manifest. Only the digests
+// of verified images may. It is not thread-safe.
 
 #include <span>
 #include <vector>
@@ -14,11 +14,13 @@
 
 namespace portcullis::pipeline {
 
-// `mutated` with the verification annotations as `written` has them. They describe one admission.
+// Returns `mutated` with Kyverno's verify-images annotations reset to their state in `written`.
+// These annotations describe a single admission request, so they do not belong in a manifest.
 doc::Value WithoutVerificationNotes(const doc::Value& written, const doc::Value& mutated,
                                     base::Arena& arena);
 
-// All policies that checked the object's images if any of those checks failed; otherwise none.
+// If any image check of the object failed, returns all policies that checked its images. Otherwise
+// returns an empty list.
 std::vector<const policy::PolicyInfo*> PoliciesThatMustNotPin(
     std::span<const policy::ResultRow> rows, world::PolicySources& sources);
 

@@ -23,7 +23,7 @@ using PolicyList = std::vector<const policy::PolicyInfo*>;
 
 class FixPlanner {
  public:
-  // `default_namespace` replaces the one that is assumed for an object without a namespace.
+  // `default_namespace` overrides the namespace that is assumed for an object without one.
   FixPlanner(Session& session, const input::Document& document, base::Arena& arena,
              std::string_view default_namespace = {})
       : session_(session),
@@ -31,8 +31,8 @@ class FixPlanner {
         arena_(arena),
         default_namespace_(default_namespace) {}
 
-  // Applies the policies in `listed`, or all others. Each round runs at a later time, which exposes
-  // policies that write timestamps.
+  // Applies the policies in `listed` if `only_listed` is true, and all other policies otherwise.
+  // Each round runs at a later simulated time, which exposes policies that write timestamps.
   ManifestResult Apply(const doc::Value& object, const PolicyList& listed, bool only_listed,
                        int round) {
     input::Document changed = document_;
@@ -53,7 +53,8 @@ class FixPlanner {
     return result;
   }
 
-  // One policy's change may trigger another, so a few rounds are normal. False if it never ends.
+  // Applies the policies until the object stops changing. One policy's change may trigger another
+  // policy, so a few rounds are normal. Returns false if the object still changes after kMaxRounds.
   bool Settle(ManifestResult& result, const PolicyList& listed, bool only_listed) {
     constexpr int kMaxRounds = 5;
     const auto apply = [&](const doc::Value& object, int round) {
@@ -64,7 +65,8 @@ class FixPlanner {
     return analysis::Settle(result.object, kMaxRounds, apply).is_at_rest;
   }
 
-  // The policies that keep changing the object alone; failing that, those that do so together.
+  // Returns the policies that keep changing the object even when applied alone. If there are none,
+  // returns all policies that changed the object, because they do so in combination.
   PolicyList Repeating(const ManifestResult& unsettled) {
     PolicyList active;
     PolicyList alone;
@@ -86,7 +88,8 @@ class FixPlanner {
   std::string_view default_namespace_;
 };
 
-// Whether `fixed` would be different if the manifest, which names no namespace, went to another.
+// Returns true if the manifest names no namespace, and the fixed object would be different in a
+// namespace other than the assumed one.
 bool DependsOnAssumedNamespace(Session& session, const input::Document& document,
                                const PolicyList& excluded, const doc::Value& fixed,
                                base::Arena& arena) {
@@ -107,7 +110,8 @@ std::size_t Occurrences(std::string_view text, std::string_view part) {
   return count;
 }
 
-// Whether the change overwrites a `${VAR}`, or copies one cluster's value of it into the file.
+// Returns true if the change overwrites a Flux variable (`${VAR}`), or copies one cluster's value
+// of the variable into the file.
 bool HardcodesVariable(const input::Document& document, const doc::Value& object,
                        const project::Substituted& variables, base::Arena& arena) {
   constexpr std::size_t kDistinctive = 3;  // shorter values appear by coincidence

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_PIPELINE_CHANGES_FIX_PLAN_H_
 #define PORTCULLIS_PIPELINE_CHANGES_FIX_PLAN_H_
 
-// Decides what `--fix` writes for one object: the result of the idempotent policies, applied until
-// nothing changes, so that a second run has nothing to do. One thread.
+// Decides what `--fix` writes for one object. It applies the idempotent policies until nothing
+// changes, so that a second run has nothing to do. It is not thread-safe.
 
 #include <optional>
 
@@ -10,8 +10,8 @@
 
 namespace portcullis::pipeline {
 
-// Reports what cannot be written and returns the rest, or nothing if the object must stay as it is.
-// The result may live in `arena`.
+// Reports the changes that cannot be written, and returns the object with the remaining changes.
+// Returns nullopt if the object must stay as it is. The result may point into `arena`.
 std::optional<engine::ManifestResult> PlanFix(Session& session, const input::Document& document,
                                               const engine::ManifestResult& first,
                                               base::Arena& arena, DiagnosticSink& sink);

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_PIPELINE_CHANGES_MUTATION_CHECK_H_
 #define PORTCULLIS_PIPELINE_CHANGES_MUTATION_CHECK_H_
 
-// Whose rule made an object that no API server would store. Such a server refuses the request; the
-// families of Kyverno leave that to it. One thread.
+// Finds the rule that produced an object that no API server would store. Kyverno's policy types do
+// not check this, and leave it to the API server to reject the request. It is not thread-safe.
 
 #include <algorithm>
 #include <set>
@@ -19,12 +19,14 @@ namespace portcullis::pipeline {
 
 class MutationCheck {
  public:
-  // `answer` is borrowed.
+  // `answer` and `types` must outlive this object.
   MutationCheck(const doc::Value& written, const engine::Answer& answer,
                 const schema::TypeTable& types)
       : last_(written), answer_(answer), types_(types) {}
 
-  // Rows come in the order of the changes. Empty: the objects are as good as before the rule.
+  // Returns why the API server would reject an object that the row's rule changed or produced.
+  // Returns an empty string if the rule caused no new problem. Pass the rows in the order of the
+  // changes.
   std::string RefusalOf(const policy::ResultRow& row) {
     if (row.outcome != policy::Outcome::kPass) return {};
     // A rule with many targets has a row for each, and its objects are checked once.
@@ -53,7 +55,8 @@ class MutationCheck {
     return refusal;
   }
 
-  // Members that the last rule added and that the kind does not have.
+  // Returns and forgets the fields that the last rule added although the object's kind does not
+  // have them.
   std::vector<std::string> TakeDropped() { return std::exchange(dropped_, {}); }
 
  private:

@@ -33,7 +33,7 @@ ClusterCrd ClusterCrdOf(const doc::Value& object) {
 }
 
 base::Result<std::vector<ClusterCrd>> AskCluster(const Options& options, DiagnosticSink& sink) {
-  constexpr int kCrdsPerPage = 20;  // one can exceed a megabyte
+  constexpr int kCrdsPerPage = 20;  // a CRD can exceed a megabyte
   PC_ASSIGN(kube::ApiServer server, FindApiServer(options.kubeconfig, options.context));
   telemetry::Log log(sink.console().log_descriptor(), telemetry::LogFormat::kText);
   background::ClusterClient client(std::move(server), log, 0);

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_PIPELINE_CLUSTER_CLUSTER_KINDS_H_
 #define PORTCULLIS_PIPELINE_CLUSTER_CLUSTER_KINDS_H_
 
-// `--from-cluster`: the version and the CRDs of the current cluster. Only reads.
+// Reads the Kubernetes version and the CRDs of the current cluster for `--from-cluster`. It never
+// writes to the cluster.
 
 #include <string>
 #include <vector>
@@ -14,11 +15,12 @@ namespace portcullis::pipeline {
 struct ClusterCrd {
   std::string group;
   std::string kind;
-  std::vector<std::string> versions;  // that are served
-  std::string text;                   // JSON
+  std::vector<std::string> versions;  // only the served versions
+  std::string text;                   // the CRD as JSON
 };
 
-// Makes the cluster's version the target, unless the options name one. Problems go to the sink.
+// Returns the cluster's CRDs, and makes the command target the cluster's Kubernetes version unless
+// `options` names a version. Reports problems to `sink`.
 std::vector<ClusterCrd> ReadClusterKinds(const Options& options, DiagnosticSink& sink);
 
 }  // namespace portcullis::pipeline

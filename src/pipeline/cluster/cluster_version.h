@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_PIPELINE_CLUSTER_CLUSTER_VERSION_H_
 #define PORTCULLIS_PIPELINE_CLUSTER_CLUSTER_VERSION_H_
 
-// Makes the version of the current cluster the target of a command. Only reads.
+// Makes a command target the Kubernetes version of the current cluster. It never writes to the
+// cluster.
 
 #include "background/cluster/cluster_client.h"
 #include "pipeline/inputs/diagnostics.h"
@@ -9,7 +10,8 @@
 
 namespace portcullis::pipeline {
 
-// Does nothing if the options name a version. For an unknown one it uses the nearest, and warns.
+// Does nothing if `options` names a version. If the cluster's version is unknown to Portcullis, it
+// uses the nearest known version and warns.
 base::Result<void> TargetClusterVersion(const Options& options, background::ClusterClient& client,
                                         DiagnosticSink& sink);
 

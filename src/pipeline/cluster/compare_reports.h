@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_PIPELINE_CLUSTER_COMPARE_REPORTS_H_
 #define PORTCULLIS_PIPELINE_CLUSTER_COMPARE_REPORTS_H_
 
-// Feeds a report comparison from a cluster. What cannot be read becomes an error of the run.
+// Reads a cluster's stored policy reports and its objects into a ReportComparison. Anything that
+// cannot be read is reported as an error of the run.
 
 #include <cstdint>
 #include <functional>
@@ -14,14 +15,15 @@ namespace portcullis::pipeline {
 
 enum class StoredReports : std::uint8_t {
   kRead,
-  kIncomplete,  // differences would be misleading
+  kIncomplete,  // Some reports could not be read, so differences would mislead.
   kNotServed,
 };
 StoredReports ReadReports(LiveCluster& cluster, migrate::ReportComparison& comparison);
 
-// More to do with the objects of the scan.
+// Additional work that CompareObjects does on the objects that it scans.
 struct ScanExtras {
-  LiveCluster::PolicyFilter also_needs;  // the objects of policies that are not scanned
+  // Selects policies that are not scanned, but whose objects must be visited too.
+  LiveCluster::PolicyFilter also_needs;
   std::function<base::Result<void>(const background::ApiResource&, const doc::Value&,
                                    std::span<const background::Finding>)>
       visit;

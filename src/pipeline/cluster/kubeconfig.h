@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_PIPELINE_CLUSTER_KUBECONFIG_H_
 #define PORTCULLIS_PIPELINE_CLUSTER_KUBECONFIG_H_
 
-// Finds the cluster as kubectl does.
+// Finds the cluster's API server as kubectl does.
 
 #include <string>
 
@@ -9,7 +9,8 @@
 
 namespace portcullis::pipeline {
 
-// Uses `path`, or else $KUBECONFIG, ~/.kube/config or the service account of the Pod.
+// Reads the kubeconfig at `path`. If `path` is empty, it uses $KUBECONFIG, ~/.kube/config or the
+// service account of the Pod.
 base::Result<kube::ApiServer> FindApiServer(const std::string& path, const std::string& context);
 
 }  // namespace portcullis::pipeline

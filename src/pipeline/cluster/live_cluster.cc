@@ -42,8 +42,9 @@ using kube::MetadataField;
 
 constexpr std::size_t kScanLookupBytes = std::size_t{512} << 20;
 
-// The rules that a stored object can match. Kinds of aggregated APIs have no CRD, so classic
-// policies name them without a resource.
+// Appends to `rules` the policy's match rules that a stored object can match. Kinds of aggregated
+// APIs have no CRD, so classic policies know them only by kind. Their resource names are taken from
+// `served`.
 void AddScanRules(const PolicyEntry& policy, const policy::IndexEntry& index,
                   const background::ApiResources& served, std::vector<match::Rule>& rules) {
   constexpr unsigned kCreateBit = BitOf(match::Operation::kCreate);
@@ -62,7 +63,7 @@ void AddScanRules(const PolicyEntry& policy, const policy::IndexEntry& index,
   }
 }
 
-// Whether the rule may be about a group whose resources are unknown.
+// Returns true if the rule may match a resource of `group`, an API group whose discovery failed.
 bool MayMatchGroup(const match::Rule& rule, std::string_view group,
                    const background::ApiResources& served) {
   if (std::ranges::count(rule.groups, group) != 0) return true;
@@ -91,7 +92,8 @@ std::string StoredPath(const ApiResource& resource, const std::string& ns,
 
 namespace {
 
-// Reads an OpenAPI document when a mutation first needs it. Blocks; thread-safe.
+// Fetches an OpenAPI document from the cluster when a mutation first needs it. Find blocks during
+// the request, and is thread-safe.
 class SchemasOnDemand {
  public:
   explicit SchemasOnDemand(std::weak_ptr<LiveCluster> cluster) : cluster_(std::move(cluster)) {}
@@ -162,7 +164,8 @@ LiveCluster::LiveCluster(const Options& options, DiagnosticSink& sink, kube::Api
 void LiveCluster::ChooseNamespaces() {
   const bool by_namespace = options_.scan.shard_by == "namespace";
   for (const std::string& name : options_.scan.namespaces) {
-    // Listing a misspelled namespace succeeds. A tenant may lack the permission to find that out.
+    // Listing objects in a misspelled namespace succeeds, so check that the namespace exists. A
+    // tenant may lack the permission for this check, so its failure is ignored.
     const auto found = client_.Get("/api/v1/namespaces/" + go::PathEscape(name), arena_);
     if (found.ok() && found->is_null())
       sink_.Error({base::ErrorCode::kNotFound, "the cluster has no namespace " + name});
@@ -196,14 +199,16 @@ LiveCluster::StoredObjects LiveCluster::AddDefinitions(Inputs& inputs) {
         (kind.required && !options_.scan.cluster_policies && (!is_exception || !is_told)))
       continue;
     const auto add = [&](const Value& object) {
-      // The builder would warn of each, but what others have stored is no fault of this run.
+      // Skip exceptions in namespaces that are not read. The builder would warn about each one, but
+      // what other users have stored is no fault of this run.
       if (is_exception && !settings.Reads(MetadataField(object, "namespace"))) return true;
       const auto stored = server::StoreDocument(kind, object, nullptr).object;
       if (stored == nullptr) return true;
       exceptions += is_exception ? 1 : 0;
       if (is_crd) crds.push_back(stored);
       base::Arena arena;
-      // Two groups have a PolicyException, and policies are told apart by this name.
+      // Two API groups have a kind PolicyException. The input's name must identify the document, so
+      // it includes the apiVersion.
       inputs.AddClusterText(
           stored->place + (is_exception ? " (" + kind.api_version + ")" : ""),
           is_crd ? stored->text : StoredYaml(doc::WithoutEntry(arena, object, "status")));

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_PIPELINE_CLUSTER_LIVE_CLUSTER_H_
 #define PORTCULLIS_PIPELINE_CLUSTER_LIVE_CLUSTER_H_
 
-// The cluster of a scan: its policies, and the objects that the command line selects
-// (docs/scan.md). Whatever cannot be read becomes an error of the run. It never writes. One thread.
+// Gives a scan access to a cluster's policies, and to the objects that the command line selects
+// (docs/scan.md). Anything that cannot be read is reported as an error of the run. It never writes
+// to the cluster, and is not thread-safe.
 
 #include <chrono>
 #include <cstddef>
@@ -23,49 +24,56 @@
 
 namespace portcullis::pipeline {
 
-// The object as `kubectl get -o yaml` shows it.
+// Returns the object as `kubectl get -o yaml` shows it.
 std::string StoredYaml(const doc::Value& object);
-// Stands for the object where a file name is expected: RESOURCE/[NAMESPACE/]NAME.
+// Returns RESOURCE/[NAMESPACE/]NAME, which identifies a stored object where a file name is
+// expected.
 std::string StoredPath(const background::ApiResource& resource, const std::string& ns,
                        const std::string& name);
 
 class LiveCluster : public std::enable_shared_from_this<LiveCluster> {
  public:
-  // Both are borrowed. Null after an error.
+  // Connects to the cluster. On failure, reports the error and returns null. Both arguments must
+  // outlive the result.
   static std::shared_ptr<LiveCluster> Connect(const Options& options, DiagnosticSink& sink);
   LiveCluster(const Options& options, DiagnosticSink& sink, kube::ApiServer server);
 
-  // Adds the cluster's CRDs and policies to the local inputs, and builds them.
+  // Adds the cluster's CRDs and policies to the local inputs, and compiles all of them into a
+  // snapshot.
   std::shared_ptr<const engine::Snapshot> Load(Inputs& inputs);
 
   background::ClusterClient& client() { return client_; }
   const background::PolicyView& view() const { return view_; }
-  // Whether `scan` or `apply --cluster` evaluates the policy.
+  // Returns true if `scan` or `apply --cluster` evaluates the policy.
   bool Evaluates(const background::PolicyEntry& policy) const;
-  // Whether there are kinds to scan, and other shards have a part of their objects.
+  // Returns true if there are kinds to scan, and this run scans only one shard of their objects.
   bool is_one_of_shards() const { return has_kinds_ && options_.scan.shards > 1; }
 
   using PolicyFilter = std::function<bool(const background::PolicyEntry&)>;
   using Visit = std::function<void(const background::ApiResource&, const doc::Value&)>;
-  // Visits the selected objects of the kinds that these policies match. False: a list failed.
+  // Visits the selected objects of the kinds that the `wanted` policies match. Returns false if a
+  // list request failed.
   bool ForEachObject(const PolicyFilter& wanted, const Visit& visit);
-  // The same in two steps.
+  // These two functions are the steps of ForEachObject: finding the kinds, and visiting their
+  // objects.
   std::vector<background::ResourcePtr> KindsOf(const PolicyFilter& wanted);
   bool ForEachObjectOf(const std::vector<background::ResourcePtr>& kinds, const Visit& visit);
-  // Visits the objects of one kind in the selected namespaces. False: a list failed.
+  // Visits the objects of one kind in the selected namespaces. Returns false if a list request
+  // failed.
   bool List(const background::ApiResource& resource, const Visit& visit);
-  // Whether the namespaces, names and shard of the command line include the object.
+  // Returns true if the namespaces, names and shard given on the command line include the object.
   bool Selects(std::string_view ns, std::string_view name) const;
   // Counts an object, and shows the progress every few seconds.
   void NoteProgress(std::string_view kind);
 
-  // Report an object without a verdict, and the lookups that RBAC denied to this user.
+  // Reports that the object could not be evaluated.
   void ReportFailure(const doc::Value& object, base::Error error);
+  // Reports the policies' lookups that RBAC denied to this user.
   void ReportDeniedLookups(const background::Evaluator& evaluator);
 
  private:
   using StoredObjects = std::vector<std::shared_ptr<const controllers::ClusterObject>>;
-  // Returns the CRDs.
+  // Adds the cluster's CRDs, policies and exceptions to `inputs`, and returns the CRDs.
   StoredObjects AddDefinitions(Inputs& inputs);
   void LoadSettings();
   void ChooseNamespaces();
@@ -80,7 +88,8 @@ class LiveCluster : public std::enable_shared_from_this<LiveCluster> {
   base::Arena arena_;
   std::optional<server::Settings> settings_;
   background::PolicyView view_;
-  std::set<std::string> namespaces_;  // to list; the empty name stands for all
+  // The namespaces to list. The empty name stands for all namespaces.
+  std::set<std::string> namespaces_;
   bool has_kinds_ = false;
   std::size_t objects_ = 0;
   std::size_t failures_ = 0;

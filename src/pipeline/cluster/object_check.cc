@@ -44,7 +44,8 @@ base::Result<engine::Answer> ObjectCheck::EvaluatePart(engine::Part part,
   return answer;
 }
 
-// The output can use only one mask, which is that of the mutations.
+// Masks secret values in a validation result. The output can apply only one mask, and uses the mask
+// of the mutations.
 void ObjectCheck::MaskRow(policy::ResultRow& row) {
   if (options_.show_secrets || validator_.secrets().empty()) return;
   const auto mask = [this](std::string_view& text) {
@@ -79,7 +80,7 @@ base::Result<engine::Answer> ObjectCheck::Evaluate(const doc::Value& object,
   base::ArenaVector<policy::ResultRow> rows(answer.rows.begin(), answer.rows.end(),
                                             base::ArenaAllocator<policy::ResultRow>(arena_));
   for (const policy::ResultRow& row : validated.rows) {
-    // Classic image rules are verified in the mutating phase.
+    // Classic image rules also run in the mutating phase, so skip rules that already have a row.
     const auto is_same_rule = [&](const policy::ResultRow& other) {
       return other.policy == row.policy && other.rule == row.rule;
     };

@@ -2,8 +2,8 @@
 #define PORTCULLIS_PIPELINE_CLUSTER_OBJECT_CHECK_H_
 
 // Evaluates a stored object for `scan` and `apply --cluster`. A scan validates the object as it is
-// stored, and previews mutations separately: a mutation that was never applied must not hide a
-// violation. One thread.
+// stored, and previews mutations separately, because a mutation that was never applied must not
+// hide a violation. It is not thread-safe.
 
 #include <optional>
 
@@ -14,15 +14,16 @@ namespace portcullis::pipeline {
 
 class ObjectCheck {
  public:
-  // All are borrowed.
+  // All arguments must outlive this object.
   ObjectCheck(const Options& options, LiveCluster& cluster, const engine::RequestFacts& facts);
 
-  // Valid until the next call. Nothing: the failure was reported. `secrets`, if given, learns the
-  // values that the result may contain.
+  // Evaluates the object. The result is valid until the next call. On failure, reports the error
+  // and returns nullopt. `secrets`, if given, receives the secret values that the result may
+  // contain.
   std::optional<engine::ManifestResult> Run(const doc::Value& object,
                                             const engine::Options& options,
                                             input::SecretMask* secrets = nullptr);
-  // The kind of the following objects; borrowed.
+  // Sets the API resource of the objects that Run gets next. `resource` must outlive those calls.
   void set_resource(const background::ApiResource& resource) { resource_ = &resource; }
 
  private:

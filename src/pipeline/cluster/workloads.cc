@@ -28,7 +28,7 @@ bool HasValue(const Value& map, std::string_view name, const Value& wanted) {
   return value != nullptr && doc::DataEqual(*value, wanted);
 }
 
-// The owner reference of the controller; null if there is none.
+// Returns the owner reference of the object's controller, or null if there is none.
 Value ControllerReference(const Value& object) {
   const Value metadata = MapAt(object, "metadata");
   for (const Value& owner : doc::Items(metadata, "ownerReferences")) {
@@ -62,14 +62,15 @@ Value ControllerUser(std::string_view account, base::Arena& arena) {
   return user.Build(arena);
 }
 
-// Stand-ins for what a cluster computes or draws. They have the form of the real values.
+// These constants replace values that a cluster computes or picks at random. They have the form of
+// the real values.
 constexpr std::string_view kTemplateHash = "5d8f7c9b64";
 constexpr std::string_view kScheduledMinute = "29453760";
 constexpr std::string_view kScheduledTime = "2026-01-01T00:00:00Z";
 constexpr std::string_view kOwnerUid = "7c1f0a52-3b9e-4d68-a4f1-92e5b06d8c37";
 constexpr std::string_view kNodeName = "node-1";
 
-// Builds the object that a controller makes of the template of `owner`.
+// Builds the Pod or Job that a controller creates from the template in `owner`.
 class FromTemplate {
  public:
   FromTemplate(const Value& owner, base::Arena& arena)
@@ -152,7 +153,8 @@ class FromTemplate {
     Set(labels_, "apps.kubernetes.io/pod-index", index);
     Set(spec_, "hostname", pod);
     Set(spec_, "subdomain", owner_spec_.StringAt("serviceName"));
-    // The volumes of the claims come first, and replace those of the same name.
+    // The volumes for volumeClaimTemplates come first, and replace the Pod template's volumes of
+    // the same name.
     doc::ListBuilder volumes;
     std::set<std::string_view> claims;
     for (const Value& claim : doc::Items(owner_spec_, "volumeClaimTemplates")) {
@@ -175,8 +177,8 @@ class FromTemplate {
     for (const char* taint : {"disk-pressure", "memory-pressure", "pid-pressure", "unschedulable"})
       Tolerate(taint, "NoSchedule");
     if (doc::BoolAt(spec_, "hostNetwork")) Tolerate("network-unavailable", "NoSchedule");
-    // The controller has chosen a node by the template's own terms, and replaces them with its
-    // name.
+    // The DaemonSet controller picks a node by the template's node affinity, and then replaces the
+    // required terms with that node's name.
     const Value node = Map({{"key", "metadata.name"},
                             {"operator", "In"},
                             {"values", ListOf(Value::String(kNodeName))}});
@@ -188,7 +190,8 @@ class FromTemplate {
     Set(spec_, "affinity", affinity);
   }
 
-  // A toleration that differs only in its `tolerationSeconds` is replaced.
+  // Adds a toleration for the taint. It replaces an existing toleration with the same key, operator
+  // and effect.
   void Tolerate(std::string_view taint, std::string_view effect) {
     const std::string_view key = arena_.Join({"node.kubernetes.io/", taint});
     const Value added = Map({{"key", key}, {"operator", "Exists"}, {"effect", effect}});
@@ -238,7 +241,8 @@ class FromTemplate {
 
   const Value owner_;
   const Value owner_spec_;
-  // Of the owner that the new object names. For a Deployment, that is its ReplicaSet.
+  // These identify the owner in the new object's ownerReferences. For a Deployment, the owner is
+  // its ReplicaSet.
   std::string_view kind_, name_, uid_;
   const Value source_;  // the template
   Value metadata_ = Value::EmptyMap();

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_PIPELINE_CLUSTER_WORKLOADS_H_
 #define PORTCULLIS_PIPELINE_CLUSTER_WORKLOADS_H_
 
-// What Kubernetes' controllers would submit to create the next Pod of a workload.
-// tests/e2e/commands/rollouts.py compares that with the real controllers. Pure functions.
+// Builds the objects that Kubernetes' controllers would submit to create the next Pod of a
+// workload. tests/e2e/commands/rollouts.py compares them with those of the real controllers. The
+// functions have no side effects.
 
 #include <optional>
 #include <string>
@@ -30,26 +31,30 @@ inline constexpr WorkloadKind kWorkloadKinds[] = {
     {"v1", "ReplicationController", "replication-controller"},
 };
 
-// Stands for the end of a generated name. Kubernetes draws no vowels, and policies rely on that.
+// Stands for the random suffix of a generated name. Kubernetes uses no vowels in such suffixes, and
+// policies rely on that.
 inline constexpr std::string_view kDrawnSuffix = "bcdfg";
 
 bool IsWorkload(const doc::Value& object);
 
 struct Replacement {
-  doc::Value object;  // without defaults
+  doc::Value object;  // the Pod or Job, before defaulting
   doc::Value user_info;
 };
 
-// The next Pod of a workload; for a CronJob also its next Job. Nothing if the workload is scaled to
-// zero, suspended, finished or being deleted, or if a Deployment or CronJob stands for it.
+// Returns the next Pod of a workload, preceded by the next Job for a CronJob. Returns an empty list
+// if the workload is scaled to zero, suspended, finished or being deleted, or if another workload,
+// such as a Deployment, controls it.
 std::vector<Replacement> ReplacementsOf(const doc::Value& workload, base::Arena& arena);
-// One step of that: the Job of a CronJob, or the Pod of another workload, whoever owns it.
+// Returns the next Job of a CronJob, or the next Pod of any other workload. Unlike ReplacementsOf,
+// it ignores the workload's owner.
 std::optional<Replacement> NextObjectOf(const doc::Value& workload, base::Arena& arena);
 
-// Where a workload has the template of its Pods or Jobs. `created_kind` is "Pod" or "Job".
+// Returns the path of the workload's template for Pods or Jobs. `created_kind` is "Pod" or "Job".
 doc::Path TemplatePathOf(const doc::Value& workload, std::string_view created_kind);
 
-// Kind/namespace/name of the controller of a Pod that has not finished; empty for other objects.
+// Returns KIND/NAMESPACE/NAME of the controller of a Pod that has not finished. Returns an empty
+// string for other objects.
 std::string ControllerOfRunningPod(const doc::Value& object);
 
 }  // namespace portcullis::pipeline

@@ -23,7 +23,8 @@ bool IsNativeRow(const policy::ResultRow& row) {
   return row.policy->type == nullptr || row.policy->type->family == policy::Family::kNative;
 }
 
-// Native policies have one row for each failed validation, Kyverno's stop at the first.
+// Returns true if both rows come from the same check. A native policy has one row for each failed
+// validation, while a Kyverno policy stops at the first failure.
 bool IsSameCheck(const policy::ResultRow& a, const policy::ResultRow& b) {
   return a.policy == b.policy && a.binding == b.binding &&
          (!a.policy->type->has_rules || a.rule == b.rule) &&
@@ -34,7 +35,8 @@ std::string_view PathOfRow(const policy::ResultRow& row, RowPath path) {
   return path == RowPath::kStable ? row.stable_path() : row.path;
 }
 
-// Not a guess about fields that the rule never reached, nor a part of what was told already.
+// Returns true if the violation is neither a guess about fields that the rule never reached, nor at
+// or below a path in `told`, the paths already reported.
 bool IsNewViolation(const project::Violation& violation, const std::vector<std::string>& told) {
   return violation.digest.empty() && std::ranges::none_of(told, [&](const std::string& path) {
            return path.empty() || violation.path == path ||
@@ -114,7 +116,7 @@ std::string FindingFilter::ReasonFor(const policy::ResultRow& row, bool is_shown
         {row.policy->name, row.rule, PathOfRow(row, path),
          is_error ? ValidationDigest(row, session_.Unsubstituted(*document_).root) : ""},
         is_error);
-    // Validation reports all its errors, so none can hide behind another.
+    // Schema validation reports all its errors, so no error can hide behind another.
     if (row.policy != &ValidationPolicy()) {
       searched_.push_back({&row, !reason.empty(),
                            is_shown && !excuses_.UsesCurrentVersion(row.policy->name), path});
@@ -232,7 +234,8 @@ policy::ResultRow FindingFilter::RowFor(const policy::ResultRow& failed, const d
   policy::ResultRow row =
       again != nullptr && report::IsFinding(again->outcome) ? CopyOfRow(*again, arena_) : failed;
   if (row.path == path || row.stable_path() == path) return row;
-  // `object` may lack earlier list items, so the row may name the right field of another index.
+  // `object` may lack earlier list items, so the row may name the right field but the wrong list
+  // index.
   const std::string stable(row.stable_path());
   const bool is_same_item = row.path.starts_with(stable) &&
                             baseline::WithoutIndexes(stable) == baseline::WithoutIndexes(path);
@@ -310,8 +313,8 @@ std::size_t FindingFilter::SearchHidden(const Searched& searched, Report report)
     for (const project::Violation& violation :
          search.Run(CheckResultOf(failed, ValidationOf(*failed), path))) {
       if (violation.digest.empty() && visible.contains(violation.path)) continue;
-      // Version 1 baselines are incomplete for a rule with several results, and past a change
-      // between failure and error.
+      // A version 1 baseline may lack this violation if the rule has several results, or if the
+      // search passed from a failure to an error or back.
       const bool is_detail = violation.is_detail || has_several || failed->rule != row.rule;
       const std::string reason = excuses_.EarlierReasonFor({.policy = row.policy->name,
                                                             .rule = failed->rule,

@@ -1,4 +1,4 @@
-// The part of FindingFilter that compares findings with entries of version 3 or later.
+// This part of FindingFilter compares findings with baseline entries of version 3 or later.
 
 #include <algorithm>
 #include <functional>
@@ -38,7 +38,8 @@ Value WithStringsRenamed(const Value& value, const Rename& rename, base::Arena& 
   return members.Build(arena);
 }
 
-// These change in a cluster although nobody edits the object.
+// Removes the fields that change in a cluster even if nobody edits the object. `with_status` keeps
+// the status.
 Value WithoutServerFields(Value object, bool with_status, base::Arena& arena) {
   for (const char* field : {"resourceVersion", "generation", "managedFields"})
     object = doc::RemoveAt(arena, object, doc::Path{"metadata", field}).value_or(object);
@@ -54,7 +55,8 @@ std::string TextOfReads(const baseline::ReadFields& reads, const Value& object,
   return reads.Text(WithoutServerFields(object, reads.members.contains("status"), arena));
 }
 
-// A rule sees the keys of `stringData` in `data`.
+// Returns the Secret with the keys of `stringData` merged into `data`, where a rule sees them.
+// Every value becomes a placeholder.
 Value WithAllKeysInData(const Value& secret, base::Arena& arena) {
   doc::MapBuilder keys;
   for (const char* field : {"data", "stringData"}) {
@@ -90,7 +92,7 @@ FindingFilter::Ask FindingFilter::AskAbout(const Value& object, const Normalize&
                                            std::span<const Value> lookups) {
   using baseline::Hiding;
   if (!is_made_by_tool_) is_made_by_tool_ = session_.reader().IsMadeByTool(document_->input);
-  // A mutation may copy from a Secret, too.
+  // Hide secret values in mutated objects too, because a mutation may copy from a Secret.
   const bool hides = *is_made_by_tool_ || result_->changed;
   if (!hides && !normalize && lookups.empty()) {
     return [this, object](const Describe& describe) {
@@ -129,7 +131,8 @@ const FindingFilter::KnownCheck& FindingFilter::KnownCheckOf(const policy::Resul
     const world::PolicySource* source = session_.policies().Find(failed.policy->span);
     known->second.reads =
         baseline::ReadsOf(source == nullptr ? Value::EmptyMap() : source->document.root, check);
-    // What the check reads of a workload's Pod stands in the template.
+    // The check reads a workload's Pod, so prefix the fields that it reads with the path of the
+    // template.
     for (std::size_t i = source_path.size(); i-- != 0;) {
       baseline::ReadFields parent;
       parent.members[source_path[i].key] = std::move(known->second.reads.object);
@@ -150,7 +153,7 @@ std::vector<Value> FindingFilter::LookupsOf(const policy::ResultRow& failed) {
   trial.first_validation = FirstValidationFor(failed);
   trial.on_lookup = [&](const Value& answer) {
     if (answer.Find("items") == nullptr) return add(answer);
-    // The items of a list need not say what they are.
+    // The items of a list may lack `kind`, which is needed to recognize Secrets.
     const bool are_secrets = answer.StringAt("kind") == "SecretList";
     for (const Value& item : doc::Items(answer, "items")) {
       add(are_secrets && item.is_map()
@@ -163,7 +166,8 @@ std::vector<Value> FindingFilter::LookupsOf(const policy::ResultRow& failed) {
   return lookups;
 }
 
-// Without a complete list of violations, one entry stands for all that the check reads.
+// Handles a check whose violations cannot all be listed. One baseline entry then stands for all
+// fields that the check reads.
 FindingFilter::Judgement FindingFilter::JudgeAsWhole(const policy::ResultRow& failed,
                                                      const baseline::CheckReads& reads,
                                                      std::span<const Value> lookups,
@@ -172,13 +176,15 @@ FindingFilter::Judgement FindingFilter::JudgeAsWhole(const policy::ResultRow& fa
   if (ignored.reason == nullptr && failed.coarse_path)
     ignored = IgnoreForAll(failed, RowPath::kShown);
   std::vector<Unverified> unverified = UnverifiedBehind(failed, ignored.obstacles);
-  // An entry comes before an ignore that may hide more, because its digest covers those fields too.
+  // If an inline ignore may hide violations in other fields, try the baseline first, because an
+  // entry's digest covers those fields too.
   if (ignored.reason != nullptr && unverified.empty()) return {*ignored.reason, {}, 1};
   Value seen = Recordable();
   const project::VariableScope* scope = session_.variables().scope;
   if (result_->changed && session_.cluster() == nullptr &&
       (scope == nullptr || scope->secrets.empty())) {
-    // The check sees the mutated object. A time or a random text in it would never match again.
+    // The check sees the mutated object, so record that object. The exception is a mutation that
+    // writes a time or random text, because its digest would never match again.
     const auto mutated_in_round = [&](int round) {
       Session::Trial trial = session_.TrialOf(failed);
       trial.round = round;
@@ -216,7 +222,7 @@ FindingFilter::Judgement FindingFilter::Judge(const policy::ResultRow& failed) {
     lookups = LookupsOf(failed);
     std::erase_if(lookups,
                   [&](const Value& one) { return reads.lookups.PlacesIn(one).leaves.empty(); });
-    // A parameter may hold the allowed values.
+    // A looked-up object, such as a parameter, may hold the allowed values, so try its values too.
     std::vector<std::string> constants = reads.constants;
     for (const Value& lookup : lookups) {
       for (const doc::Path& leaf : reads.lookups.PlacesIn(lookup).leaves)
@@ -269,7 +275,7 @@ FindingFilter::Judgement FindingFilter::Judge(const policy::ResultRow& failed) {
       return RowFor(failed, baseline::WithOnly(violation, violations, document_->root, arena),
                     path);
     };
-    // `ask` looks for an ignore only at `path`.
+    // `ask` looks for an inline ignore only at `path`, so check the path shown to the user here.
     const std::string* ignore =
         excuses_.has_ignores() && failed.coarse_path
             ? excuses_.IgnoreFor({failed.policy->name, failed.rule, shown().path})
@@ -289,7 +295,7 @@ FindingFilter::Judgement FindingFilter::Judge(const policy::ResultRow& failed) {
 }
 
 std::string FindingFilter::CurrentReasonFor(const policy::ResultRow& row, bool is_shown) {
-  // Validation reports all its errors, so none can hide behind another.
+  // Schema validation reports all its errors, so no error can hide behind another.
   if (row.policy == &ValidationPolicy()) {
     if (!ask_about_invalid_field_) ask_about_invalid_field_ = AskAbout(Recordable(), {}, {});
     return ask_about_invalid_field_([&](const Value& object, auto) -> baseline::Finding {

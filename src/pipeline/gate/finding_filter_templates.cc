@@ -1,6 +1,7 @@
-// The part of FindingFilter that keeps --check-pods from reporting a violation twice. A rule
-// reports only its first violation, so equal rows prove nothing: the Pod may have another one
-// behind it. Instead, the template's violations are repaired, and the Pod is tried again.
+// This part of FindingFilter keeps --check-pods from reporting a violation for both a template and
+// its Pod. A rule reports only its first violation, so a Pod with the same result as its template
+// may still have a further violation. The code therefore repairs the template's violations, and
+// evaluates the Pod again.
 
 #include <algorithm>
 #include <string_view>
@@ -47,13 +48,14 @@ bool FailAtOneValidation(const ResultRow& a, const ResultRow& b) {
          (a.outcome == policy::Outcome::kError) == (b.outcome == policy::Outcome::kError);
 }
 
-// Whether the check for templates is derived from that for Pods. The author of a native policy
-// writes both, and they may differ. The policies of --pss have no file.
+// Returns true if the policy's check for templates is derived from its check for Pods. The author
+// of a native policy writes both checks, so they may differ. The built-in policies of --pss, which
+// have no file, check both alike.
 bool ChecksTemplatesAlike(const policy::PolicyInfo& policy) {
   return policy.type->family != policy::Family::kNative || policy.span.file.empty();
 }
 
-// The Pod or Job as it would be if nothing were added to the template in `owner`.
+// Returns the Pod or Job as it would be if nothing were added to the template in `owner`.
 doc::Value AsInTemplate(doc::Value created, const doc::Value& owner, base::Arena& arena) {
   const doc::Value written = doc::ValueAt(owner, TemplatePathOf(owner, created.StringAt("kind")));
   doc::Value metadata = doc::MapAt(created, "metadata");
@@ -66,7 +68,8 @@ doc::Value AsInTemplate(doc::Value created, const doc::Value& owner, base::Arena
   return doc::WithEntry(arena, created, "spec", doc::MapAt(written, "spec"));
 }
 
-// Null if the row is about the manifest itself.
+// Returns the simulated Pod or Job that the row is about, or null if the row is about the manifest
+// itself.
 const doc::Value* CreatedOf(const Session& session, const ResultRow& row) {
   for (const doc::Value& created : session.creations()) {
     if (created.StringAt("kind") == report::CreatedKindOf(row)) return &created;
@@ -150,7 +153,8 @@ std::optional<ResultRow> FindingFilter::BeyondTemplate(const ResultRow& failed) 
            check.reads.object, check.candidates, CheckOf(*known, RowPath::kStable)},
           arena_);
     }
-    // Without a list, the template's finding stands only for what is written in the template.
+    // If the violations cannot be listed, the template's finding covers the Pod or Job only if the
+    // check reads nothing beyond the template.
     if (violations.empty() && reads_only_template) return std::nullopt;
     if (violations.empty()) continue;
     const doc::Value repaired = baseline::WithOnly({}, violations, document_->root, arena_);

@@ -22,7 +22,8 @@ std::pair<std::string, std::string> SubjectOfUnchecked(const project::UncheckedI
   return {std::string(unchecked.file), unchecked.object};
 }
 
-// Returns a function that computes the digests of commit 8414e4e7 and of Portcullis 0.5.
+// Returns a function that computes an input's digests as commit 8414e4e7 and Portcullis 0.5 did, so
+// that older baseline entries still match.
 template <class Identify>
 auto FormerDigests(const baseline::InputFiles& files, Identify identify) {
   return [&files, identify] {
@@ -174,7 +175,8 @@ baseline::Hiding Gate::HidingFor(std::string_view input) const {
 project::UncheckedInput Gate::WithoutSecrets(project::UncheckedInput unchecked,
                                              baseline::Hiding hiding, base::Arena& arena) {
   const baseline::SecretValues& secrets = excuses_->secrets();
-  // Only a rendered object holds computed hashes.
+  // Only a rendered object can hold hashes computed from Secret values, so in source text only the
+  // values themselves need hiding.
   const baseline::Hiding in_sources = std::min(hiding, baseline::Hiding::kValues);
   for (std::string* code : {&unchecked.reason.code, &unchecked.reason.old.code})
     *code = options_.show_secrets ? secrets.Hide(*code, in_sources) : secrets_.Masked(*code);
@@ -225,7 +227,7 @@ baseline::Match Gate::Observe(baseline::Observation observed,
   std::string& object = observed.id.object;
   const std::size_t name = object.rfind('/') + 1;
   object.resize(name + reader_->WithoutHash(from, std::string_view(object).substr(name)).size());
-  // With --show-secrets, nothing has masked the reason.
+  // With --show-secrets the reason is not masked, so it must not be stored in the baseline.
   observed.reason =
       options_.show_secrets
           ? ""
@@ -265,7 +267,7 @@ bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* o
                     : baseline::OldIdentitiesOfWarning(warnings_.IdentityOf(error, hidden(hiding)));
   };
   const bool has_path = error.message.find(error.path) != std::string::npos;
-  // The message of Helm or Kustomize may quote a value or a patch.
+  // Do not record the error message of Helm or Kustomize, because it may quote a value or a patch.
   const bool is_failed_build =
       object == nullptr && is_error && project::IsDirectory(error.span.file);
   const std::string reason =
@@ -278,7 +280,8 @@ bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* o
     WarnOfUnknownTargets(id.source);
   }
   bool is_recorded = Observe(std::move(observed), old) == baseline::Match::kAccepted;
-  // The YAML reader tells all repeated keys of a document in one problem, a line for each.
+  // The YAML reader reports all duplicate keys of a document as one problem, with a line for each
+  // key. Each key is matched with the baseline separately.
   const auto lines =
       error.code == base::ErrorCode::kDuplicate ? std::ranges::count(reason, '\n') : 0;
   for (auto more = lines; more > 1; --more)
@@ -289,7 +292,8 @@ bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* o
 bool Gate::Excuses(const input::Diagnostic& problem, const input::Document* object) {
   const base::Error& error = problem.error;
   const bool is_error = problem.severity == input::Severity::kError;
-  // What the machine or the network refused says nothing about the repository.
+  // A baseline never accepts an I/O error or a problem without a file, because these say nothing
+  // about the repository.
   if (error.code == base::ErrorCode::kIo || error.span.file.empty()) return false;
   const bool is_whole_input = is_error && object == nullptr;
   if (is_whole_input && !IsMistakeInInput(error)) return false;

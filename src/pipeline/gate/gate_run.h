@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_PIPELINE_GATE_GATE_RUN_H_
 #define PORTCULLIS_PIPELINE_GATE_GATE_RUN_H_
 
-// The run of `apply`, `validate` and `scan`: every check on every resource, as a stream. Memory
-// does not grow with the number of resources. One run at a time: the Kubernetes version and the
-// default namespace are settings of the process, which a named environment changes.
+// Runs `apply`, `validate` and `scan`. Resources are streamed through all checks, so memory does
+// not grow with their number. Only one run may be active at a time, because the Kubernetes version
+// and the default namespace are process-wide settings, which a named environment changes.
 
 #include <span>
 
@@ -12,9 +12,9 @@
 
 namespace portcullis::pipeline {
 
-// Checks each of `environments`, of which there must be one at least. `shared` decides what fails
-// the run as a whole. Without named environments, it is also the only environment. Returns the exit
-// status.
+// Checks each of `environments`, which must not be empty, and returns the exit status. `shared`
+// decides what fails the run as a whole. Without named environments, `shared` is also the only
+// environment.
 int RunGate(const Options& shared, std::span<const Options* const> environments, ResultSink& sink);
 
 }  // namespace portcullis::pipeline

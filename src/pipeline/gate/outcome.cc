@@ -16,7 +16,8 @@ std::vector<report::Cause> CausesOf(const RunOutcome& outcome, const Options& op
   if (const std::size_t count = outcome.failures; count != 0)
     causes.push_back({kExitFindings, "findings", count,
                       base::CountText(count, outcome.failure, outcome.several_failures)});
-  // After an error that is no cause of its own.
+  // If an input error occurred, the fact that nothing was evaluated is not reported as a separate
+  // cause.
   if (outcome.nothing_evaluated && !options.allow_empty && outcome.input_errors == 0) {
     const std::string where = base::Join(outcome.empty_environments);
     causes.push_back({kExitNothing, "nothing-checked", 1,

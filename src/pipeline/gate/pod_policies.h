@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_PIPELINE_GATE_POD_POLICIES_H_
 #define PORTCULLIS_PIPELINE_GATE_POD_POLICIES_H_
 
-// Tells whether --check-pods would give a run something to check. A pure function.
+// Tells whether --check-pods would give a run something to check.
 
 #include <cstdint>
 
@@ -11,7 +11,7 @@
 
 namespace portcullis::pipeline {
 
-// Whether a policy may match the creation of a Pod.
+// Returns true if any policy may match the creation of a Pod.
 inline bool HasPolicyForPods(const engine::PolicySet& set) {
   match::AdmissionRequest pod;
   pod.operation = match::Operation::kCreate;

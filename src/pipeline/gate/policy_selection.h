@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_PIPELINE_GATE_POLICY_SELECTION_H_
 #define PORTCULLIS_PIPELINE_GATE_POLICY_SELECTION_H_
 
-// The policies whose results count, as `--only` and `--severity` select them. One thread.
+// Selects the policies whose results count, according to `--only` and `--severity`. It is not
+// thread-safe.
 
 #include "pipeline/inputs/diagnostics.h"
 #include "pipeline/inputs/options.h"
@@ -12,7 +13,8 @@ namespace portcullis::pipeline {
 
 bool IsSelectedPolicy(const Options& options, const policy::PolicyInfo& policy);
 
-// Reports each name of `--only` that no policy has, which would look like a run without findings.
+// Reports each name given to `--only` that matches no policy. Such a typo would otherwise look like
+// a run without findings.
 void CheckPolicySelection(const Options& options, const world::PolicySources& policies,
                           DiagnosticSink& sink);
 

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_PIPELINE_GATE_RESULT_SINK_H_
 #define PORTCULLIS_PIPELINE_GATE_RESULT_SINK_H_
 
-// Where a gate sends what it finds. The command line implements it with the standard streams and
-// report files. One thread.
+// The interface that receives the results of `apply`, `validate` and `scan`. The command line
+// implements it with the standard streams and report files. It is not thread-safe.
 
 #include <functional>
 #include <span>
@@ -15,27 +15,28 @@
 
 namespace portcullis::pipeline {
 
-// The end of a run. All of it is valid only during ResultSink::Finish.
+// Describes the end of a run. Its members are valid only during ResultSink::Finish.
 struct Conclusion {
-  // The counts and the ending, as of this call: an error in writing one report changes the next.
+  // Returns the current counts and verdict. They can change between calls, because an error in
+  // writing one report must appear in the next report.
   std::function<const report::Summary&()> summary;
-  std::span<const std::string> remarks;  // lines for people, to follow the warnings
-  std::string_view manifests;            // what a post-renderer gives back, if the run succeeds
+  std::span<const std::string> remarks;  // lines for the user, printed after the warnings
+  std::string_view manifests;            // the post-renderer's output, if the run succeeds
 };
 
 class ResultSink {
  public:
   virtual ~ResultSink() = default;
 
-  // Gets the results of each resource, in the order of the inputs. They may point into policies,
-  // which live until Finish returns.
+  // Returns the writer that gets the results of each resource, in input order. The results may
+  // point into policies, which live until Finish returns.
   virtual report::Writer& writer() = 0;
   virtual DiagnosticSink& diagnostics() = 0;
-  // The run teaches it the values that the sink must not show.
+  // Returns the mask to which the run adds the secret values that must not be shown.
   virtual input::SecretMask& secrets() = 0;
-  // What a dry run would change in the files, as a unified diff.
+  // Receives, as a unified diff, the changes that a dry run would make to the files.
   virtual void AddDiff(std::string_view diff) = 0;
-  // Called once, after the last result.
+  // The run calls this once, after the last result.
   virtual void Finish(const Conclusion& conclusion) = 0;
 };
 

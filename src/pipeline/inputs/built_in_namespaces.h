@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_PIPELINE_INPUTS_BUILT_IN_NAMESPACES_H_
 #define PORTCULLIS_PIPELINE_INPUTS_BUILT_IN_NAMESPACES_H_
 
-// The Namespaces that the API server creates itself, and that repositories therefore rarely
-// declare. One thread.
+// Provides the Namespaces that the API server creates itself, such as kube-system, which
+// repositories rarely declare. It is not thread-safe.
 
 #include <string>
 #include <string_view>
@@ -15,9 +15,9 @@ class BuiltInNamespaces final : public provider::Namespaces {
  public:
   // Declared Namespaces take precedence. `declared` is borrowed.
   void set_declared(const provider::Namespaces* declared) { declared_ = declared; }
-  // The namespace that the current manifest names. A manifest without one is evaluated in
-  // `default`, but is usually deployed elsewhere, so nothing is assumed about its Namespace's
-  // labels.
+  // Sets the namespace that the current manifest names. Only that Namespace is ever assumed to
+  // exist. A manifest without a namespace is evaluated in `default` but is usually deployed
+  // elsewhere, so nothing is assumed about its Namespace's labels.
   void set_named(std::string_view name) { named_ = name; }
 
   provider::Lookup Find(std::string_view name) const override;

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_PIPELINE_INPUTS_CONSOLE_H_
 #define PORTCULLIS_PIPELINE_INPUTS_CONSOLE_H_
 
-// The streams on which a run writes text for people. They are borrowed. Nothing is written to one
-// that is null.
+// The streams to which a run writes text for the user. The Console does not own them, and skips any
+// stream that is null.
 
 #include <cstdio>
 #include <string_view>

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_PIPELINE_INPUTS_EXCEPTION_EXPIRY_H_
 #define PORTCULLIS_PIPELINE_INPUTS_EXCEPTION_EXPIRY_H_
 
-// The warning of `check` and `scan` about a PolicyException that has expired, or will within 14
-// days, or never will because its TTL label means nothing. Pure.
+// Returns the warning that `check` and `scan` give if a PolicyException has expired, expires within
+// 14 days, or never expires because its TTL label is invalid. It has no side effects.
 
 #include <cstdint>
 #include <optional>

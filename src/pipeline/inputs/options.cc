@@ -26,7 +26,7 @@ std::vector<std::string> PathsIn(PathMember member) {
 }
 
 std::vector<std::string> InputPathsOf(const Options& options) {
-  Options copy = options;  // an InputMember can also change the paths
+  Options copy = options;  // an InputMember needs a mutable Options
   std::vector<std::string> inputs = {options.config_file};
   for (const InputMember member : options.inputs)
     std::ranges::move(PathsIn(member(copy)), std::back_inserter(inputs));

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_PIPELINE_INPUTS_OPTIONS_H_
 #define PORTCULLIS_PIPELINE_INPUTS_OPTIONS_H_
 
-// What a run reads, and how it judges that, as plain values. Nothing here says how results are
-// shown: that is up to the ResultSink and the Console.
+// The options that say what a run reads and how it judges the inputs. They are plain values. How
+// results are shown is up to the ResultSink and the Console.
 
 #include <cstddef>
 #include <cstdint>
@@ -20,38 +20,51 @@ namespace portcullis::pipeline {
 class ValidCrds;
 struct Options;
 
-// Finds, in any options, a member that names one file or several.
+// A PathMember points to a member of Options that names one or more files. An InputMember returns
+// that member for a given Options object.
 using PathMember = std::variant<std::string*, std::vector<std::string>*>;
 using InputMember = PathMember (*)(Options&);
-// As in `MemberOf<&Options::apply, &ApplyOptions::baseline>`.
+// Implements an InputMember for a possibly nested member, for example `MemberOf<&Options::apply,
+// &ApplyOptions::baseline>`.
 template <auto... kMembers>
 PathMember MemberOf(Options& options) {
   return &(options.*....*kMembers);
 }
 
-// What becomes of the API server's own validation: nothing, warnings, or failures.
+// Selects whether the API server's own validation is skipped, gives warnings, or gives failures.
 enum class ValidateMode : std::uint8_t { kOff, kWarn, kStrict };
 
-// How a command uses the evaluation that several share (Session). That code asks for these
-// properties, and never which command runs.
+// Describes how a command uses Session, the evaluation code that several commands share. Session
+// looks at these properties, and never at which command is running.
 struct Evaluation {
-  bool has_policies = true;  // false: it needs none, and the results are about validity alone
-  bool assumes_pss = false;  // without policies, it checks the baseline Pod Security Standards
-  // Each document gets a verdict on its validity, also an exception, a CRD or an undecodable one.
+  // If false, the command needs no policies, and its results are only about the objects' validity.
+  bool has_policies = true;
+  // If true, a run without policies checks the baseline Pod Security Standards.
+  bool assumes_pss = false;
+  // If true, every document gets a validation result, even an exception, a CRD or a document that
+  // cannot be decoded.
   bool judges_documents = false;
   bool old_means_update = false;  // a manifest that has an old object is an UPDATE
-  bool needs_bindings = false;    // as in a cluster, a native policy without one does nothing
-  bool weighs_exceptions = true;  // if it sees a whole cluster
-  bool checks_rivals = true;      // evaluates with each of several equally near definitions
-  bool has_gate = false;          // its findings go to a Gate, which asks the baseline
-  bool warns_of_pods = false;     // of workloads whose Pods would be rejected, without `check_pods`
-  const char* baseline_scope = "apply";  // stored with its unchecked inputs and warnings
-  const char* unread_hint = nullptr;     // for a manifest among the policies, if not the usual one
+  // If true, a native policy without a binding does nothing, as in a cluster.
+  bool needs_bindings = false;
+  // If true, and the run sees a whole cluster, a PolicyException counts as used only for objects
+  // that would fail without it.
+  bool weighs_exceptions = true;
+  // If true, and a lookup finds several equally near definitions of an object, the manifest is
+  // evaluated with each of them.
+  bool checks_rivals = true;
+  bool has_gate = false;  // If true, findings go to a Gate, which applies the baseline.
+  // If true, the run warns about workloads whose Pods would be rejected, even without `check_pods`.
+  bool warns_of_pods = false;
+  // The scope under which the baseline stores this command's unchecked inputs and warnings.
+  const char* baseline_scope = "apply";
+  // If set, replaces the usual hint for a manifest that is found among the policies.
+  const char* unread_hint = nullptr;
   const char* no_resources =
       "no resources given: pass them with -r, such as -r . for this directory";
 };
 
-// What a gate checks, accepts and changes.
+// The options that say what `apply`, `validate` and `scan` check, accept and change.
 struct ApplyOptions {
   bool all_violations = false;
   ValidateMode validate = ValidateMode::kOff;
@@ -62,22 +75,23 @@ struct ApplyOptions {
   int warn_exit_code = 0;
   bool warn_no_pass = false;
   bool fix = false;            // mutated objects are written back into their files
-  bool dry_run = false;        // with `fix`: as a diff only
-  bool post_renderer = false;  // all manifests are given back, mutated ones in place
+  bool dry_run = false;        // with `fix`, only print a diff
+  bool post_renderer = false;  // print all manifests, with mutations applied
   std::string baseline;        // file with old findings, which do not count
   bool update_baseline = false;
   bool allow_ignores = false;  // comments and annotations in manifests may excuse findings
   bool show_ignored = false;
   std::vector<std::string> schemas;  // locations of JSON Schemas
   bool from_cluster = false;         // take the version and the CRDs from the current cluster
-  std::vector<std::string> fail_on;  // of project::kGapNames
+  std::vector<std::string> fail_on;  // classes from project::kGapNames
   std::vector<std::string> accept;
 };
 
-// Of `scan` and `apply --cluster`.
+// The options of `scan` and `apply --cluster`.
 struct ScanOptions {
   bool enabled = false;
-  bool as_admission = false;  // `apply`: policies validate the mutated object, and rules generate
+  // True for `apply`, where policies validate the mutated object and generate rules run.
+  bool as_admission = false;
   bool cluster_policies = false;
   bool cluster_scoped_only = false;
   std::vector<std::string> namespaces;
@@ -97,8 +111,8 @@ struct Options {
 
   // The inputs: files, directories, globs, or - for standard input.
   std::vector<std::string> policies;
-  // Those of `policies` that follow `-r PATH` on the command line, and so may be meant as
-  // resources.
+  // The entries of `policies` that follow `-r PATH` on the command line. The user may have meant
+  // them as resources.
   std::vector<std::string> after_resources;
   std::string pss;  // LEVEL[:VERSION] of the Pod Security Standards (pod_security.h)
   std::vector<std::string> exceptions;  // files with PolicyExceptions
@@ -111,24 +125,28 @@ struct Options {
   std::vector<std::string> crds;
   std::vector<std::string> namespaces;
   std::vector<std::string> context_files;
-  std::vector<std::string> targets;  // existing objects for policies that change such
-  project::SearchOptions search;     // of folders
+  std::vector<std::string> targets;  // existing objects for mutate-existing policies
+  project::SearchOptions search;     // how directories are searched
   std::string changed_since;  // a git revision: only files that have changed since are evaluated
-  std::string config_file;    // the portcullis.yaml that was read; empty: none
-  std::string environment;    // its name in that file; empty if the file has no environments
+  std::string config_file;    // the portcullis.yaml that was read, if any
+  // The environment's name in `config_file`. It is empty if the file has no environments.
+  std::string environment;
   std::vector<InputMember> inputs;  // all members that flags declare as inputs
 
-  // The requests.
-  int kubernetes = 0;  // the minor version; 0: not given
+  // The following options describe the simulated admission requests.
+  int kubernetes = 0;  // the minor version, or 0 if not given
   std::string userinfo;
   std::string values_file;
   std::vector<std::string> set_values;  // KEY=VALUE
-  std::string authorizer;  // allow, deny, no-opinion; empty: RBAC objects, else no opinion
+  // The authorizer's answer: allow, deny or no-opinion. If empty, RBAC objects among the inputs
+  // decide, and without them it has no opinion.
+  std::string authorizer;
   std::string operation = "CREATE";
   std::string old_file;
-  std::string default_namespace;  // of objects that name none; empty: `default` is assumed
+  // The namespace of objects that name none. If empty, `default` is assumed.
+  std::string default_namespace;
   bool defaulting = true;
-  std::string now;  // RFC 3339; empty: the time of the machine
+  std::string now;  // an RFC 3339 time; if empty, the system clock is used
   registry::Options registry;
 
   // The cluster, and the settings of the server that runs there.
@@ -138,21 +156,22 @@ struct Options {
   std::string kyverno_config = "kyverno/kyverno";
   std::vector<std::string> exception_namespaces;
   bool self_service_exceptions = false;
-  std::vector<std::string> excluded_namespaces;  // beside those that are always left out
+  // Namespaces to exclude in addition to those that are always excluded.
+  std::vector<std::string> excluded_namespaces;
 
-  // The results.
+  // The following options control the results.
   bool strict = false;
   bool allow_empty = false;
   bool check_pods = false;             // the rejected Pod of a workload is a result of the workload
-  bool verbose = false;                // lists what is counted otherwise
+  bool verbose = false;                // list items instead of only counting them
   bool quiet = false;                  // findings and errors only
   bool show_secrets = false;           // values of Secrets are not masked
   bool shows_objects = false;          // some output contains whole mutated objects
-  std::string severity;                // findings of policies below it do not count
-  std::vector<std::string> only;       // policies whose results count; empty: all
+  std::string severity;                // findings of less severe policies do not count
+  std::vector<std::string> only;       // If not empty, only the results of these policies count.
   std::string output_path;             // file or folder for mutated objects
-  std::optional<bool> output_is_file;  // not set: the suffix of that path decides
-  std::size_t threads = 0;             // 0: one for each processor
+  std::optional<bool> output_is_file;  // if unset, the suffix of `output_path` decides
+  std::size_t threads = 0;             // 0 means one thread for each processor
 
   std::shared_ptr<ValidCrds> valid_crds;  // shared with other runs of this process; may be null
 
@@ -160,16 +179,16 @@ struct Options {
   ScanOptions scan;
 };
 
-// The time that policies see and reports carry, in nanoseconds since 1970: `now`, else the clock of
-// the machine.
+// Returns the time that policies see and reports carry, in nanoseconds since 1970. It is
+// `options.now` if given, and otherwise the system clock.
 std::int64_t RunTime(const Options& options);
 
-// How many threads evaluate.
+// Returns the number of threads that evaluate manifests.
 std::size_t ThreadCount(const Options& options);
 
-// Every file and directory that the options name for the run to read.
+// Returns every file and directory that the options name as an input of the run.
 std::vector<std::string> InputPathsOf(const Options& options);
-// Those that one member names.
+// Returns the paths that one member of Options holds.
 std::vector<std::string> PathsIn(PathMember member);
 
 }  // namespace portcullis::pipeline

@@ -18,7 +18,7 @@ constexpr std::uint64_t kBatchBytes = std::uint64_t{16} << 10;
 // Larger files are streamed document by document.
 constexpr std::uint64_t kLargeFile = std::uint64_t{256} << 10;
 
-// How many files at the front make one job; 0 if the first is large.
+// Returns how many of the first files form one batch, or 0 if the first file is large.
 std::size_t BatchSize(std::span<const input::InputFile> files) {
   std::size_t count = 0;
   for (std::uint64_t bytes = 0;

@@ -16,7 +16,8 @@ namespace portcullis::pipeline {
 // Fills InputFile::types, so that a pass that wants a few kinds opens only the files with them.
 void IndexTypes(std::span<input::InputFile> files, std::size_t threads);
 
-// `memory` keeps the document valid. `problems` were found since the previous document.
+// Receives one document. `memory` keeps the document valid. `problems` holds the diagnostics found
+// since the previous document.
 using TakeDocument =
     std::function<void(const input::Document& document, const std::shared_ptr<const void>& memory,
                        input::Diagnostics problems)>;

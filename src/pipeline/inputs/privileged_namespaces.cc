@@ -24,7 +24,7 @@ bool PrivilegedNamespaces::Covers(std::string_view name, std::string_view file) 
   const world::Nearness best = nearness(std::ranges::max(known->second, {}, nearness));
   return best.is_same_environment && best.is_above &&
          std::ranges::all_of(known->second, [&](const Definition& one) {
-           // Each release of a source may be in another cluster.
+           // Two renderings of the same source may be deployed to different clusters.
            const bool is_other_form =
                one.file != file && input::RenderedSource(one.file) == input::RenderedSource(file);
            return nearness(one) != best || (one.is_privileged && !is_other_form);

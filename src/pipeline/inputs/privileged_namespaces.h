@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_PIPELINE_INPUTS_PRIVILEGED_NAMESPACES_H_
 #define PORTCULLIS_PIPELINE_INPUTS_PRIVILEGED_NAMESPACES_H_
 
-// Whether a Namespace that enforces the Pod Security level `privileged` is certainly that of an
-// object. A repository may hold several clusters, and names of directories do not always tell them
-// apart. Fill it on one thread; after that it is thread-safe.
+// Decides whether an object certainly belongs to a Namespace that enforces the Pod Security level
+// `privileged`. A repository may hold several clusters with equally named Namespaces, and directory
+// names do not always tell the clusters apart. Fill it on one thread; after that it is thread-safe.
 
 #include <functional>
 #include <map>
@@ -18,13 +18,14 @@ namespace portcullis::pipeline {
 
 class PrivilegedNamespaces {
  public:
-  // A Namespace among the resources.
+  // Records a Namespace that is among the resources.
   void Add(std::string_view file, const doc::Value& object);
-  // The user has given this Namespace as the cluster holds it.
+  // Records that the user supplied this Namespace as it exists in the cluster.
   void Trust(std::string_view name) { trusted_.emplace(name); }
 
-  // Whether all the nearest definitions of the name are privileged, and stand in `file` or in a
-  // directory that contains it.
+  // Returns true if all definitions of the Namespace that are nearest to `file` are privileged, and
+  // are in `file` or in a directory that contains it. Also returns true for a trusted or unrecorded
+  // Namespace.
   bool Covers(std::string_view name, std::string_view file) const;
 
  private:

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_PIPELINE_INPUTS_REGISTRY_NOTICE_H_
 #define PORTCULLIS_PIPELINE_INPUTS_REGISTRY_NOTICE_H_
 
-// Names `--registry` once per run if a result needed it. The results cannot say so themselves,
-// because the engine that words them has no flags. One thread.
+// Suggests `--registry` once per run if a result needed registry access. The results cannot suggest
+// it themselves, because the engine that writes them knows no command-line flags. It is not
+// thread-safe.
 
 #include <string_view>
 
@@ -14,7 +15,7 @@ namespace portcullis::pipeline {
 
 class RegistryNotice {
  public:
-  // The message of a result.
+  // Notes whether a result's message says that registry access was missing.
   void Add(std::string_view message) {
     is_needed_ = is_needed_ || message.find(provider::kNoRegistry) != std::string_view::npos;
   }

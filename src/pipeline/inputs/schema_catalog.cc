@@ -38,16 +38,16 @@ using doc::Value;
 struct SchemaSearch {
   std::string api_version;
   std::string kind;
-  std::string place;       // where it was found; empty: nowhere
-  std::size_t misses = 0;  // how many locations lack it, from the first one on
+  std::string place;       // where the schema was found; empty if nowhere
+  std::size_t misses = 0;  // how many leading locations lack the schema
   base::Arena arena;
   Value schema;
   std::optional<base::Error> error;
-  std::string outage;  // why an old copy was used
+  std::string outage;  // why a stale cached copy was used
 };
 using SchemaSearches = std::vector<std::unique_ptr<SchemaSearch>>;
 
-// Thread-safe.
+// Looks for schemas in the `--schemas` locations. It is thread-safe.
 class SchemaFinder {
  public:
   SchemaFinder(const Options& options, std::shared_ptr<transport::TrustStore> trust)
@@ -63,8 +63,9 @@ class SchemaFinder {
     return {};
   }
 
-  // A mistyped URL answers 404 to everything, and must not look like a catalogue that lacks the
-  // kinds of this run. So a URL that had none of them must have some other kind, or an index.
+  // Returns an error if the location's URL seems mistyped. Such a URL answers 404 to everything,
+  // like a catalogue that only lacks this run's kinds. So a URL that had none of these kinds must
+  // serve some other kind, or an index.
   base::Result<void> CheckUrl(std::size_t location, const SchemaSearches& searches) {
     constexpr std::size_t kMostProbes = 12;
     const std::string url(project::ResolveCatalogName(locations_[location]));
@@ -124,7 +125,7 @@ class SchemaFinder {
     return {};
   }
 
-  // Empty if the server has no such file.
+  // Returns the file's content, or an empty string if the server has no such file.
   base::Result<std::string> Download(const net::Endpoint& endpoint) {
     const net::Guard guard{&any_host_, "--schemas", endpoint.host};
     net::TaskBudget budget(std::chrono::steady_clock::now() + std::chrono::minutes(1), memory_);
@@ -140,7 +141,8 @@ class SchemaFinder {
                                                  (response.status == 200 ? " without a body" : ""));
   }
 
-  // That a schema was absent is believed only while the server cannot be asked.
+  // Reads a schema from the cache or the server. A cached "not found" is trusted only if the server
+  // cannot be reached.
   base::Result<void> ReadUrl(const std::string& url, SchemaSearch& search) {
     PC_ASSIGN(const net::Endpoint endpoint, net::ParseEndpoint(url));
     const auto cached = cache_.Read(url);
@@ -164,7 +166,7 @@ class SchemaFinder {
   base::ByteBudget memory_{16 * kLargestSchema};
 };
 
-// A mistyped location must not look like a catalogue that lacks every kind.
+// Rejects a mistyped location, which would otherwise look like a catalogue that lacks every kind.
 base::Result<void> CheckLocation(const std::string& location) {
   PC_TRY(project::SchemaPlaces(location, "example.com/v1", "Example"));
   if (project::IsCatalogName(location) || project::IsSchemaUrl(location)) return {};
@@ -182,7 +184,8 @@ base::Result<void> CheckLocation(const std::string& location) {
 SchemaSearches KindsWithoutSchema(const schema::TypeTable& types,
                                   input::DocumentStream& resources) {
   std::set<std::pair<std::string, std::string>> kinds;
-  // A catalogue knows no letter case, and would take `HttpRoute` for the `HTTPRoute` of a CRD.
+  // Catalogues ignore letter case, so skip kinds that differ from a known kind only in case.
+  // Otherwise the typo `HttpRoute` would get the schema of `HTTPRoute`.
   std::set<std::pair<std::string_view, std::string>> defined;
   for (const schema::Kind* kind : types.All())
     defined.emplace(kind->group, go::ToLower(kind->kind));
@@ -206,7 +209,8 @@ SchemaSearches KindsWithoutSchema(const schema::TypeTable& types,
   return searches;
 }
 
-// Adds the version to those of its kind that `versions` already holds.
+// Adds the found schema to `versions`, the known versions of its kind, and registers a CRD with all
+// these versions in `types`.
 base::ErrorList Define(SchemaSearch& search, doc::ListBuilder& versions, schema::TypeTable& types) {
   base::Arena& arena = search.arena;
   const schema::GroupVersion name = schema::ParseApiVersion(search.api_version);

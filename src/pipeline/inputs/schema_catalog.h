@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_PIPELINE_INPUTS_SCHEMA_CATALOG_H_
 #define PORTCULLIS_PIPELINE_INPUTS_SCHEMA_CATALOG_H_
 
-// The schemas that `--schemas` finds for custom resources without a CRD
-// (docs/reference/checking-files.md). They say nothing about a kind's plural or scope, so only
-// validation uses them, and policies do not.
+// Loads the schemas that `--schemas` finds for custom resources without a CRD
+// (docs/reference/checking-files.md). Such a schema gives neither a kind's plural nor its scope, so
+// validation uses it but policies do not.
 
 #include <memory>
 
@@ -14,8 +14,8 @@
 
 namespace portcullis::pipeline {
 
-// `snapshot` with the kinds that were found for the resources; null if there are none. Rewinds the
-// stream.
+// Returns a copy of `snapshot` with the schemas found for the resources' kinds, or null if none was
+// found. Rewinds `resources`.
 std::unique_ptr<const engine::Snapshot> LoadSchemas(const Options& options,
                                                     const engine::Snapshot& snapshot,
                                                     input::DocumentStream& resources,

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_PIPELINE_INPUTS_TEST_DATA_H_
 #define PORTCULLIS_PIPELINE_INPUTS_TEST_DATA_H_
 
-// Tells the resources and expected objects of tests from stray objects in a directory of policies.
-// One thread.
+// Distinguishes the resources and expected objects of tests from stray objects in a directory of
+// policies. It is not thread-safe.
 
 #include <set>
 #include <span>
@@ -13,8 +13,9 @@
 
 namespace portcullis::pipeline {
 
-// The paths of those `files` that a test among them names as its data, also through a directory or
-// a glob. `documents` are those of the files. What is wrong with a test is left to `test`.
+// Returns the paths of the `files` that a test among them uses as data, directly or through a
+// directory or glob. `documents` holds the files' documents. Errors in a test are ignored, because
+// the `test` command reports them.
 std::set<std::string> TestDataAmong(std::span<const input::InputFile> files,
                                     std::span<const input::Document> documents);
 

@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_PIPELINE_INPUTS_VALID_CRDS_H_
 #define PORTCULLIS_PIPELINE_INPUTS_VALID_CRDS_H_
 
-// Remembers the CustomResourceDefinitions that have passed the API server's validation. That is the
-// slowest step for most repositories, and it reads only the CRD and the Kubernetes version. So the
-// two sides of `diff` can share it. Thread-safe.
+// Remembers the CustomResourceDefinitions that have passed the API server's validation, which is
+// the slowest step for most repositories. The result depends only on the CRD and the Kubernetes
+// version, so the two sides of `diff` can share this cache. It is thread-safe.
 
 #include <mutex>
 #include <set>

@@ -11,7 +11,8 @@ namespace {
 
 using MemberTest = bool (*)(std::string_view key, const doc::Value& value);
 
-// The items of a list count as members with the key of the list.
+// Returns true if `test` holds for the value or for any member nested in it. The items of a list
+// are tested with the key of the list.
 bool HasMemberThat(MemberTest test, std::string_view key, const doc::Value& value) {
   if (test(key, value)) return true;
   if (value.is_list()) {
@@ -27,7 +28,8 @@ bool IsPartOfPodTemplate(std::string_view key, const doc::Value& value) {
   return (key == "containers" && value.is_list()) || (key == "securityContext" && value.is_map());
 }
 
-// An image alone says too little: a Flux ImageRepository has one, and runs nothing.
+// Returns true if the value looks like a container. An `image` field alone is not enough, because a
+// Flux ImageRepository has one and runs nothing.
 bool IsSingleContainer(std::string_view key, const doc::Value& value) {
   constexpr std::string_view kKeys[] = {"container", "script", "steps", "sidecars",
                                         "initContainers"};

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_PIPELINE_SESSION_CUSTOM_PODS_H_
 #define PORTCULLIS_PIPELINE_SESSION_CUSTOM_PODS_H_
 
-// Custom resources from which a controller creates Pods, such as an Argo Rollout or Workflow. A
-// cluster checks those Pods, but a run on files never sees them. Pure functions.
+// Recognizes custom resources from which a controller creates Pods, such as an Argo Rollout or
+// Workflow. A cluster checks those Pods, but a run on files never sees them. The functions have no
+// side effects.
 
 #include "doc/value.h"
 #include "engine/manifest.h"
@@ -11,12 +12,13 @@
 
 namespace portcullis::pipeline {
 
-// Whether a list `containers` or a `securityContext` lies anywhere in the spec.
+// Returns true if the spec has a `containers` list or a `securityContext` at any depth.
 bool HasPodTemplate(const doc::Value& spec);
-// The same, or a single container, or another setting that only makes sense for a Pod.
+// Returns true if the spec has a Pod template, a single container, or another setting that only
+// makes sense for a Pod.
 bool DescribesPods(const doc::Value& spec);
 
-// Whether a validating policy names Pods, and does not name the kind of this object too.
+// Returns true if some validating policy matches Pods but not the kind of this object.
 bool EscapesPodPolicy(const input::Document& object, const engine::ManifestResult& result,
                       const engine::PolicySet& policies);
 

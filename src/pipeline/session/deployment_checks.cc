@@ -14,7 +14,7 @@ namespace {
 
 using validation::Node;
 
-// Null unless the object has a Namespace that is among the inputs.
+// Returns the object's Namespace, or null if that Namespace is not among the inputs.
 doc::Value NamespaceObjectOf(const Deployment& deployment, const doc::Value& object) {
   const doc::Value* metadata = object.is_map() ? object.Find("metadata") : nullptr;
   const std::string_view name = metadata == nullptr ? "" : metadata->StringAt("namespace");
@@ -22,9 +22,9 @@ doc::Value NamespaceObjectOf(const Deployment& deployment, const doc::Value& obj
   return deployment.namespaces->Find(name).object;
 }
 
-// Whether an unknown kind is a slip rather than a custom resource: its API version is built in, or
-// its group nearly is that of a built-in kind of the same name, as in `apps.k8s.io` or
-// `rbac.k8s.io`.
+// Returns true if an unknown kind is probably a typo rather than a custom resource. That is so if
+// its API version is built in, or if its group is a near miss, such as `apps.k8s.io` or
+// `rbac.k8s.io`, for the group of a built-in kind with the same name.
 bool IsMisplacedBuiltIn(const input::Document& document) {
   constexpr std::size_t kMostTypos = 2;
   const schema::TypeTable& built_in = schema::TypeTable::Builtin();
@@ -41,7 +41,7 @@ bool IsMisplacedBuiltIn(const input::Document& document) {
   return false;
 }
 
-// Makes an error of the warning that no API has the kind.
+// Turns the warning that no API serves the kind into a validation error.
 void RejectMisplacedKind(const Node& manifest, input::Diagnostics& problems) {
   std::erase_if(problems, [&](const input::Diagnostic& problem) {
     const base::Error& error = problem.error;
@@ -62,7 +62,7 @@ void WarnOfEach(const validation::Context& found, const input::Document& documen
   }
 }
 
-// Whether the target has the manifest's API and fields.
+// Checks that the target Kubernetes version has the manifest's API and fields.
 void CheckTargetVersion(const Deployment& deployment, const schema::Kind& kind,
                         const Node& manifest, input::Diagnostics& problems) {
   const input::Document& document = deployment.document;
@@ -130,7 +130,8 @@ bool IsServerSide(const Options& options, const input::Document& document,
   if (options.apply.validate < ValidateMode::kStrict) return false;
   const schema::Kind* kind = schema::TypeTable::Builtin().FindKindOf(document.root);
   if (kind == nullptr || kind->schema == nullptr) return false;
-  // Asking about Flux reads the whole repository, so ask only if the answer matters.
+  // Finding out how the object is deployed reads the whole repository, so do it only if server-side
+  // apply would reject the object.
   base::Arena arena;
   validation::Context found(document.root, {}, arena);
   validation::CheckListKeys(Node(found), *kind->schema);

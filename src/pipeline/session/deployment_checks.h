@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_PIPELINE_SESSION_DEPLOYMENT_CHECKS_H_
 #define PORTCULLIS_PIPELINE_SESSION_DEPLOYMENT_CHECKS_H_
 
-// What the target cluster would say about a manifest beyond the rules of its kind: whether it
+// Checks a manifest against the target cluster, beyond the rules of its kind: whether the cluster
 // serves the API, what the object's Namespace enforces, and what server-side apply rejects.
 
 #include <string>
@@ -17,8 +17,9 @@
 
 namespace portcullis::pipeline {
 
-// Whether to apply the rules of server-side apply: on request, and where validation counts also to
-// what Flux deploys, or Argo CD with that option. For the thread that owns `reader`.
+// Returns true if the rules of server-side apply must be checked for the document. That is so if
+// the user asks for it, or, with strict validation, if Flux or Argo CD applies the document
+// server-side. Call it only on the thread that owns `reader`.
 bool IsServerSide(const Options& options, const input::Document& document,
                   project::RepositoryReader& reader);
 
@@ -28,20 +29,24 @@ struct Deployment {
   const provider::Namespaces* namespaces;  // as seen from the document; may be null
   ValidateMode mode;
   bool is_server_side;
-  std::vector<std::string>& advice;  // `PATH: TEXT`, for what is no warning in this mode
-  bool checks_pod;                   // --check-pods judges the Pod itself, so nothing is guessed
+  // Receives `PATH: TEXT` for each problem that is only advice in this mode.
+  std::vector<std::string>& advice;
+  // True if --check-pods evaluates the Pod itself, so that no guesses about the Pod are needed.
+  bool checks_pod;
 };
 
-// Adds errors to the validation in `result`. Where validation counts, it also adds to `problems` a
-// warning for what the cluster may reject later, or depending on its own objects.
+// Adds errors to the validation result in `result`. With strict validation, it also adds warnings
+// to `problems` for anything that the cluster may reject later, or may reject depending on the
+// objects that it holds.
 void CheckDeployment(const Deployment& deployment, engine::ManifestResult& result,
                      input::Diagnostics& problems, base::Arena& arena);
 
-// The name of the object's Namespace, if the object fails and that enforces the level `privileged`.
+// Returns the name of the object's Namespace if the object fails a policy and the Namespace
+// enforces the level `privileged`. Otherwise returns an empty string.
 std::string_view PrivilegedNamespaceOf(const Deployment& deployment,
                                        const engine::ManifestResult& result);
-// For a run that checks the Pod Security Standards only because it has no policies: turns the
-// failures into warnings.
+// Turns the failures in `result` into warnings. It is meant for a run that checks the Pod Security
+// Standards only because it has no policies.
 void ExcusePrivileged(engine::ManifestResult& result, base::Arena& arena);
 
 }  // namespace portcullis::pipeline

@@ -69,7 +69,8 @@ bool GeneratedLimits::HasKind(std::string_view kind) const {
 bool LimitOverlay::Counts(const GeneratedLimit& limit) const {
   if (world::PlacementOfLimit(viewer_.file, limit.file) == world::LimitPlacement::kOtherCluster)
     return false;
-  // If several manifests define the Namespace, only the one that the viewer sees has its limits.
+  // If several manifests define the Namespace, use only the limits of the definition that the
+  // evaluated manifest sees.
   const doc::Value seen = given_.namespaces->Find(MetadataText(limit.trigger, "name")).object;
   if (!doc::DataEqual(seen, limit.trigger) && limits_.IsAmongManifests(seen)) return false;
   const auto is_namesake = [&limit](const doc::Value& written) {
@@ -82,7 +83,8 @@ bool LimitOverlay::Counts(const GeneratedLimit& limit) const {
 }
 
 std::vector<doc::Value> LimitOverlay::Generated(std::string_view kind, std::string_view ns) const {
-  // Of limits with one namespace and name, that of the nearest Namespace counts.
+  // If several limits have the same namespace and name, use the limit whose Namespace is defined
+  // nearest to the evaluated manifest.
   std::map<std::pair<std::string_view, std::string_view>, const GeneratedLimit*> by_name;
   for (const GeneratedLimit* limit : limits_.In(ns)) {
     if (limit->object.StringAt("kind") != kind || !Counts(*limit)) continue;

@@ -34,7 +34,7 @@ struct GeneratedLimit {
 // Returns the limits among the objects that the policies have produced for one request.
 std::vector<policy::ProducedObject> LimitsAmong(std::span<const policy::ProducedObject> produced);
 
-// Fill it on one thread, and then share it const.
+// Holds the generated limits of all Namespaces. Fill it on one thread, and then share it as const.
 class GeneratedLimits {
  public:
   // Copies a Namespace and its limits. Call it also for a Namespace that has none.
@@ -42,36 +42,36 @@ class GeneratedLimits {
 
   // Returns the limits in a namespace, from all environments. An empty name means all namespaces.
   std::vector<const GeneratedLimit*> In(std::string_view ns) const;
-  // Returns true if a Namespace that a lookup has found is one of those that were added.
+  // Returns true if `found`, a Namespace from a lookup, was passed to Add.
   bool IsAmongManifests(const doc::Value& found) const;
   bool HasKind(std::string_view kind) const;
   bool empty() const { return limits_.empty(); }
 
  private:
   base::Arena arena_;
-  // The keys are the namespace of a limit, and the name of a Namespace.
+  // `limits_` is keyed by the limit's namespace, and `triggers_` by the Namespace's name.
   std::multimap<std::string, GeneratedLimit, std::less<>> limits_;
   std::multimap<std::string, doc::Value, std::less<>> triggers_;
 };
 
-// Says for which manifest limits are looked up. Both members are borrowed.
+// Identifies the manifest for which limits are looked up. Both members are borrowed.
 struct LimitViewer {
   std::string_view file;
-  // These limits are left out, to learn whether a finding rests on them.
+  // These limits are left out, to find out whether they cause a finding.
   std::span<const GeneratedLimit* const> hidden = {};
 };
 
-// Answers as `given.params` does, and adds the generated limits that one manifest meets. It borrows
-// all its arguments, and belongs to one thread.
+// Answers lookups like `given.params`, and adds the generated limits that apply to one manifest. It
+// borrows all its arguments, and is not thread-safe.
 class LimitOverlay final : public provider::Params {
  public:
   LimitOverlay(const GeneratedLimits& limits, const provider::Providers& given, LimitViewer viewer)
       : limits_(limits), given_(given), viewer_(viewer) {}
 
-  // Returns the generated objects of a kind that count in a namespace, or in all if `ns` is empty.
-  // A written object of the same name replaces a generated one.
+  // Returns the generated objects of a kind that apply in namespace `ns`, or in all namespaces if
+  // `ns` is empty. A manifest of the same name replaces a generated object.
   std::vector<doc::Value> Generated(std::string_view kind, std::string_view ns) const;
-  // Returns one of those objects by its name, or a null value.
+  // Returns the generated object with this name, or a null value.
   doc::Value Generated(std::string_view kind, std::string_view ns, std::string_view name) const;
   // Returns how many answers so far had a generated object.
   std::size_t uses() const { return uses_; }

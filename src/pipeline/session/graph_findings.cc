@@ -48,7 +48,8 @@ void PointToSources(project::RepositoryReader& reader, const input::Document& do
     if (!report::IsFinding(result.outcome)) continue;
     auto origin = reader.OriginOf(document, result.path);
     if (!origin) continue;
-    // The line that is shown stays that of the output, which has the value that was checked.
+    // Only the line number changes. The quoted text stays that of the rendered output, which has
+    // the value that was checked.
     if (!result.source.empty() && origin->line != 0) result.source.line = origin->line;
     result.rendered = std::exchange(result.place, std::move(*origin)).file;
   }

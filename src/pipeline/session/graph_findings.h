@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_PIPELINE_SESSION_GRAPH_FINDINGS_H_
 #define PORTCULLIS_PIPELINE_SESSION_GRAPH_FINDINGS_H_
 
-// What the graph of a repository adds to the results of an object. One thread.
+// Improves an object's results with what is known about the repository's releases and
+// kustomizations. It is not thread-safe.
 
 #include "base/arena.h"
 #include "engine/manifest.h"
@@ -11,15 +12,15 @@
 
 namespace portcullis::pipeline {
 
-// Fails a release for each of its paths that this repository does not have.
+// Adds a failure for each path that a release refers to but this repository lacks.
 void FailMissingPaths(project::RepositoryReader& reader, const input::Document& document,
                       engine::ManifestResult& result, base::Arena& arena);
 
-// Whether the changes removed a path of the release.
+// Returns true if the changes removed a path that the release refers to.
 bool HasLostPath(project::RepositoryReader& reader, const input::Document& document,
                  const project::ChangedFiles& changed);
 
-// Moves the findings in Kustomize's output to the places that they come from.
+// Points the findings in Kustomize's output at the source files that they come from.
 void PointToSources(project::RepositoryReader& reader, const input::Document& document,
                     report::ResourceResults& out);
 

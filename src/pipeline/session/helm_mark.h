@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_PIPELINE_SESSION_HELM_MARK_H_
 #define PORTCULLIS_PIPELINE_SESSION_HELM_MARK_H_
 
-// Helm 4 annotates each object for a post-renderer, and removes the annotation afterwards. No
-// cluster sees it, so policies must not, but Helm needs it back. Pure.
+// Helm 4 adds an annotation to each object that it passes to a post-renderer, and removes it
+// afterwards. No cluster sees the annotation, so these functions hide it from policies, and restore
+// it for Helm. They have no side effects.
 
 #include <string_view>
 
@@ -25,7 +26,7 @@ inline doc::Value WithoutHelmMark(const doc::Value& object, base::Arena& arena) 
                                          : doc::WithEntry(arena, metadata, "annotations", rest));
 }
 
-// `object` with the mark of `written`, if both have annotations.
+// Returns `object` with Helm's annotation copied from `written`, if both objects have annotations.
 inline doc::Value WithHelmMark(const doc::Value& object, const doc::Value& written,
                                base::Arena& arena) {
   const doc::Value* mark = doc::LookupKeys(written, {"metadata", "annotations", kHelmMark});

@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_PIPELINE_SESSION_MISSING_INPUTS_H_
 #define PORTCULLIS_PIPELINE_SESSION_MISSING_INPUTS_H_
 
-// Notices which policies ask for something that a run on files does not have: a Namespace, a
-// parameter, another object, or the answer of a registry. A cluster may have it, so their results
-// say nothing about the cluster. One object watches one evaluation, in one thread.
+// Records which policies ask for something that a run on files lacks: a Namespace, a parameter,
+// another object, or a registry's answer. A cluster may have these, so the results of such policies
+// may differ there. Each instance watches one evaluation on one thread.
 
 #include <algorithm>
 #include <set>
@@ -21,7 +21,7 @@ class MissingInputs final : private policy::PolicyTimer,
                             private provider::Namespaces,
                             private provider::ImageVerifier {
  public:
-  // Changes `options` so that an evaluation with them is watched. They then borrow from this.
+  // Changes `options` so that this object watches the evaluation. It must outlive their use.
   explicit MissingInputs(engine::Options& options)
       : namespaces_(*options.providers->namespaces),
         lookups_(*options.providers, [this](const doc::Value& answer) { NoteAnswer(answer); }),
@@ -32,11 +32,11 @@ class MissingInputs final : private policy::PolicyTimer,
     options.limits.timer = this;
   }
 
-  // Whether the result may be different in a cluster.
+  // Returns true if the result may be different in a cluster.
   bool Affects(const policy::ResultRow& row) const {
     return without_registry_.contains(row.policy->name) || LacksObject(row);
   }
-  // Whether some policy has lacked an object, even one that has none of these `rows` as a result.
+  // Returns true if any policy lacked an object, even a policy that has no result in `rows`.
   bool AnyLacksObject(std::span<const policy::ResultRow> rows) const {
     return !without_objects_.empty() ||
            std::ranges::any_of(rows, [this](const auto& row) { return LacksObject(row); });
@@ -49,13 +49,13 @@ class MissingInputs final : private policy::PolicyTimer,
   bool LacksObject(const policy::ResultRow& row) const {
     if (without_objects_.contains(row.policy->name)) return true;
     if (row.outcome != policy::Outcome::kError && !row.ignored_error) return false;
-    // The engine looks the Namespace up once for all policies. And an error of a binding that no
-    // expression has caused is about its parameters.
+    // The engine looks up the Namespace once for all policies, so a missing Namespace may explain
+    // any error. An error of a binding that no expression caused is about the binding's parameters.
     return lacks_namespace_ || (!row.binding.empty() && row.policy_path.empty());
   }
 
   void NoteAnswer(const Value& answer) {
-    if (policy_.empty()) return;  // one of the API server's own plugins asks
+    if (policy_.empty()) return;  // the lookup came from an admission plugin
     const Value items = doc::FieldAt(answer, "items");
     if (answer.is_null() || (items.is_list() && items.size() == 0))
       without_objects_.insert(policy_);
@@ -92,7 +92,7 @@ class MissingInputs final : private policy::PolicyTimer,
   const provider::Namespaces& namespaces_;
   world::SecretWatch lookups_;
   provider::Providers providers_;
-  std::string_view policy_;  // the name of the one that is being evaluated
+  std::string_view policy_;  // the name of the policy being evaluated
   std::set<std::string_view> without_objects_;
   mutable std::set<std::string_view> without_registry_;
   mutable bool lacks_namespace_ = false;

@@ -13,10 +13,11 @@
 namespace portcullis::pipeline {
 namespace {
 
-// Has the mocks and GlobalContextEntries of `documents`, but reads objects from `objects`.
+// A lookup context that has the mocks and GlobalContextEntries of `documents`, but reads objects
+// from `objects`.
 class WithOtherObjects final : public world::DocumentKyvernoContext {
  public:
-  // `has_more` returns true for a resource of which `objects` has some that `documents` lacks.
+  // `has_more` returns true if `objects` has objects of the resource that `documents` lacks.
   WithOtherObjects(const DocumentKyvernoContext& documents, const KyvernoContext& objects,
                    std::function<bool(const provider::ResourceName&)> has_more)
       : DocumentKyvernoContext(documents, nullptr),
@@ -102,7 +103,8 @@ provider::Lookup NamespaceOverlay::ListResources(const ResourceName& resource, s
                                                  const doc::Value& labels,
                                                  base::Arena& arena) const {
   if (const std::string_view kind = GeneratedKindOf(resource); !kind.empty()) {
-    // The given providers fail if no object of the kind is written.
+    // The given providers fail if the inputs have no object of the kind. The generated objects are
+    // listed anyway.
     const Lookup written = given_.kyverno->ListResources(resource, ns, labels, arena);
     const std::span<const doc::Value> given = doc::Items(written.object, "items");
     std::vector<doc::Value> limits(given.begin(), given.end());
@@ -114,7 +116,8 @@ provider::Lookup NamespaceOverlay::ListResources(const ResourceName& resource, s
   }
   if (!resource.group.empty() || resource.resource != "namespaces")
     return given_.kyverno->ListResources(resource, ns, labels, arena);
-  // A mutation may have set the labels by which the policy selects.
+  // List all Namespaces and filter afterwards, because a mutation may have set the labels that the
+  // policy selects.
   Lookup answer = given_.kyverno->ListResources(resource, ns, {}, arena);
   if (!answer.found()) return answer;
   doc::ListBuilder items;

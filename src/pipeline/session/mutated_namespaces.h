@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_PIPELINE_SESSION_MUTATED_NAMESPACES_H_
 #define PORTCULLIS_PIPELINE_SESSION_MUTATED_NAMESPACES_H_
 
-// With --check-pods, policies see a Namespace among the manifests as a cluster would store it, with
-// its mutations, and with the limits that it generates (docs/workloads.md).
+// With --check-pods, policies see a Namespace from the manifests as a cluster would store it:
+// mutated, and with the LimitRanges and ResourceQuotas that policies generate for it
+// (docs/workloads.md).
 
 #include <cstddef>
 #include <map>
@@ -23,15 +24,17 @@ class DocumentKyvernoContext;
 
 namespace portcullis::pipeline {
 
-// Fill it on one thread, and then share it const.
+// Holds the mutated Namespaces and their generated limits. Fill it on one thread, and then share it
+// as const.
 class MutatedNamespaces {
  public:
-  // The documents behind the providers, which are borrowed. Call it before Add.
+  // Sets the documents from which the providers answer lookups. They are borrowed. Call it before
+  // Add.
   void set_documents(const world::DocumentKyvernoContext& documents) { documents_ = &documents; }
   const world::DocumentKyvernoContext& documents() const { return *documents_; }
-  // Copies both manifests.
+  // Stores copies of a Namespace before and after its mutations.
   void Add(const doc::Value& written, const doc::Value& mutated);
-  // The mutated form of an object that a lookup has found; null if it has none.
+  // Returns the mutated form of an object that a lookup has found, or null if it has none.
   const doc::Value* Of(const doc::Value& found) const;
   bool empty() const { return forms_.empty(); }
   GeneratedLimits& limits() { return limits_; }
@@ -41,12 +44,13 @@ class MutatedNamespaces {
   const world::DocumentKyvernoContext* documents_ = nullptr;
   GeneratedLimits limits_;
   base::Arena arena_;
-  // By name, as they are stored without and with the mutations. Each environment may have its own.
+  // Maps a Namespace's name to its stored forms before and after the mutations. Each environment
+  // may have its own entry.
   std::multimap<std::string, std::pair<doc::Value, doc::Value>, std::less<>> forms_;
 };
 
-// Answers as the given providers do, but with the mutated Namespaces and their generated limits. It
-// borrows its arguments, and belongs to one thread.
+// Answers lookups like the given providers, but with the mutated Namespaces and their generated
+// limits. It borrows its arguments, and is not thread-safe.
 class NamespaceOverlay final : private provider::Namespaces, private provider::KyvernoContext {
  public:
   // `viewer` is the manifest that is evaluated. The `hidden` limits are left out.
@@ -58,7 +62,7 @@ class NamespaceOverlay final : private provider::Namespaces, private provider::K
   ~NamespaceOverlay() override = default;
 
   const provider::Providers& providers() const { return own_; }
-  // Whether some answer has differed from that of the given providers.
+  // Returns true if any answer differed from the answer of the given providers.
   bool was_used() const { return Uses() != 0; }
 
  private:
@@ -80,7 +84,8 @@ class NamespaceOverlay final : private provider::Namespaces, private provider::K
                      base::Arena& arena) const override;
   Lookup ListResources(const ResourceName& resource, std::string_view ns, const doc::Value& labels,
                        base::Arena& arena) const override;
-  // These two select and project what they read, so the mutations must come first.
+  // These two lookups filter and project the objects that they read, so the objects must be mutated
+  // first.
   Lookup ApiPath(std::string_view url_path, base::Arena& arena) const override;
   Lookup GlobalReference(std::string_view name, std::string_view projection,
                          base::Arena& arena) const override;

@@ -20,14 +20,15 @@ namespace {
 
 using project::ChangedFiles;
 
-// The part of a path before its first wildcard or template action, as an absolute path.
+// Returns the part of a path before its first wildcard or template action, as an absolute path.
 std::string FixedPartOf(const std::string& path) {
   const std::size_t open = path.find_first_of("*?[{");
   if (open == std::string::npos || project::Exists(path)) return project::AbsolutePath(path);
   return project::AbsolutePath(path.substr(0, path.rfind('/', open) + 1));
 }
 
-// Everything that the options name beside the manifests and payloads, which are always read.
+// Returns all input paths that the options name, except for the manifests and for the payloads,
+// which are always read.
 std::vector<std::string> SharedPathsOf(Options options) {
   options.resources = options.payloads = options.http_payloads = options.envoy_payloads = {};
   std::vector<std::string> paths = InputPathsOf(options);
@@ -43,7 +44,7 @@ std::vector<std::string> SharedPathsOf(Options options) {
 bool HaveSharedInputsChanged(const Options& options, const Inputs& inputs,
                              const ChangedFiles& changed) {
   const auto has_changed = [&](const std::string& path) {
-    // A pattern no longer matches a deleted file.
+    // A glob no longer matches a deleted file, so also look for deletions below its fixed part.
     return changed.Contains(path) || project::HasAtOrBelow(changed.deleted(), FixedPartOf(path));
   };
   const auto is_configuration = [](const std::string& file) {
@@ -72,7 +73,7 @@ void NoteUntrackedInputs(const Inputs& inputs, const ChangedFiles& changed, Diag
   sink.Notice(note);
 }
 
-// Where the manifests are, or were before they were deleted.
+// Returns the paths where the manifests are, or were before they were deleted.
 project::PathSet PlacesOfResources(const Options& options, const input::DocumentStream& resources) {
   project::PathSet places;
   for (const std::string& path : options.resources) places.insert(FixedPartOf(path));
@@ -80,14 +81,14 @@ project::PathSet PlacesOfResources(const Options& options, const input::Document
   for (const input::InputFile& file : resources.files()) {
     const std::string path = project::SourcePath(file.path);
     const auto holds = [&](const std::string& place) { return project::IsAtOrBelow(path, place); };
-    // A link has led out of the named paths.
+    // The file is outside the named paths, because a symbolic link led to it.
     if (file.from_folder && std::ranges::none_of(named, holds))
       places.insert(path.substr(0, path.rfind('/')));
   }
   return places;
 }
 
-// The changed files as they were.
+// Holds the changed files as they were before the changes.
 class OldManifests {
  public:
   explicit OldManifests(const ChangedFiles& changed) : files_(changed.Before()) {
@@ -116,9 +117,10 @@ class OldManifests {
   project::PathSet with_diagnostics_;
 };
 
-// Returns true if the branch has deleted something that may have decided about other manifests.
-// Today's inputs cannot tell that: a shell may have expanded a pattern, or a link may have led to
-// the file. So the only harmless file lay below the resources, and had nothing but workloads.
+// Returns true if the branch deleted a file that may have affected other manifests' results. The
+// current inputs cannot show whether the file was an input, because a shell glob or a symbolic link
+// may have led to it. So a deleted file is harmless only if it was below the resource paths and
+// held only workloads.
 bool HasDeletedInput(const project::PathSet& places, const world::Builder& builder,
                      const ChangedFiles& changed, const OldManifests& old) {
   const auto may_matter = [&](const ChangedFiles::OldFile& file) {
@@ -141,8 +143,8 @@ bool HasDeletedInput(const project::PathSet& places, const world::Builder& build
          std::ranges::any_of(changed.deleted(), is_kustomization);
 }
 
-// Returns true if the old text of an edited manifest gives a diagnostic, so that it may have had
-// objects that `old` lacks. The file of another tool, such as a workflow, is no manifest.
+// Returns true if reading the old text of an edited manifest gives a diagnostic, so that the file
+// may have had objects that `old` lacks. Files of other tools, such as CI workflows, do not count.
 bool HasUnreadableOldManifest(const input::DocumentStream& resources, const OldManifests& old) {
   project::PathSet suspects;
   for (const ChangedFiles::OldFile& file : old.files()) {
@@ -161,8 +163,8 @@ bool HasUnreadableOldManifest(const input::DocumentStream& resources, const OldM
          });
 }
 
-// Whether the objects that the run keeps for lookups differ in some file that is not proven to be
-// unchanged. Rendered objects are not compared.
+// Returns true if the objects that the run keeps for lookups differ in any file that is not proven
+// to be unchanged. Rendered objects are not compared.
 bool HaveKeptObjectsChanged(const project::PathSet& places, const world::Builder& builder,
                             input::DocumentStream& resources, const ChangedFiles& changed,
                             const OldManifests& old) {
@@ -189,7 +191,8 @@ bool HaveKeptObjectsChanged(const project::PathSet& places, const world::Builder
   return before != after;
 }
 
-// What a build now makes, or has stopped making, may be an object that others look up.
+// Returns true if a Helm or Kustomize build may have changed. Policies may look up the objects that
+// it now renders, or no longer renders.
 bool MayRenderOtherObjects(Inputs& inputs, const input::DocumentStream& resources,
                            const ChangedFiles& changed) {
   const auto has_changed_source = [&](const input::InputFile& file) {
@@ -247,7 +250,7 @@ bool Narrowing::IsUnchanged(std::string_view file) {
 }
 
 bool Narrowing::Skips(const input::Document& document, const project::VariableScope* scope) {
-  // Git does not know what Helm or Kustomize has made.
+  // Git cannot tell whether the output of Helm or Kustomize has changed.
   if (project::IsRendered(document.file) || HasLostPath(*reader_, document, changed_)) return false;
   if (scope == nullptr || scope->files.empty()) return IsUnchanged(document.input);
   const auto has_changed = [this](const std::string& file) { return changed_.Contains(file); };

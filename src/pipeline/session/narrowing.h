@@ -2,8 +2,8 @@
 #define PORTCULLIS_PIPELINE_SESSION_NARROWING_H_
 
 // Decides which manifests --changed-since may skip (docs/internals/shortcuts.md). A manifest is
-// skipped only if Git says that it is unchanged, and so is everything that decides about it. One
-// thread.
+// skipped only if Git says that neither the manifest nor anything that affects its result has
+// changed. It is not thread-safe.
 
 #include <optional>
 #include <string>
@@ -19,14 +19,15 @@ namespace portcullis::pipeline {
 
 class Narrowing {
  public:
-  // Returns nothing if all manifests must be evaluated. `inputs` has been built, and is borrowed.
-  // Rewinds `resources`.
+  // Returns nullopt if all manifests must be evaluated. `inputs` must already be built, and must
+  // outlive the result. Rewinds `resources`.
   static std::optional<Narrowing> Of(const Options& options, Inputs& inputs,
                                      input::DocumentStream& resources, DiagnosticSink& sink);
 
-  // `scope` has the Flux variables of this variant of the document, and may be null.
+  // Returns true if the document need not be evaluated. `scope` has the Flux variables of this
+  // variant of the document, and may be null.
   bool Skips(const input::Document& document, const project::VariableScope* scope);
-  // With the files that changed kustomizations and releases include.
+  // Returns the changed files, plus the files that changed kustomizations and releases include.
   const project::ChangedFiles& changed() const { return changed_; }
 
  private:
@@ -37,9 +38,10 @@ class Narrowing {
 
   project::RepositoryReader* reader_;
   project::ChangedFiles changed_;
-  project::PathSet redeployed_;      // those that changed only through a release
+  // Files that count as changed only because a release that deploys them changed.
+  project::PathSet redeployed_;
   bool may_lack_variables_ = false;  // a changed file had a ConfigMap or Secret
-  std::string asked_file_;  // the last one that IsUnchanged was asked about, and its answer
+  std::string asked_file_;           // IsUnchanged caches its last argument and answer here.
   bool is_unchanged_ = false;
 };
 

@@ -33,7 +33,9 @@ using doc::Value;
 using policy::Outcome;
 using policy::ResultRow;
 
-// The policies of --pss have no file. For advice it is enough that they have checked the template.
+// Returns true if the policy is evaluated for a workload's Pod or Job. If the run only warns
+// (`is_advice`), it skips the policies of --pss, which have no file, because they have already
+// checked the template.
 bool JudgesRollouts(const policy::PolicyInfo& policy, bool is_advice) {
   return !policy.background_only && !(is_advice && policy.span.file.empty());
 }
@@ -47,7 +49,8 @@ bool CanDenyOrMutate(const policy::PolicyKind& kind, const Value& spec) {
   });
 }
 
-// What a Values file gives for a workload holds for its Pod too, but the request is another one.
+// Applies the variables that a Values file gives for a workload to its Pod too. The exception is
+// `request`, because the Pod has its own request.
 class ValuesOfWorkload final : public provider::VariableValues {
  public:
   ValuesOfWorkload(const provider::VariableValues* given, std::string_view workload)
@@ -77,8 +80,8 @@ ResultRow RejectionByServer(std::string_view message, std::string_view path = {}
   return row;
 }
 
-// The rows that explain why `answer` denies its request. If an ignored outage has lifted a denial,
-// `was_denied` is still true, and the other rows decide.
+// Returns the rows that explain why `answer` denies its request. `was_denied` stays true if a
+// denial was lifted because an outage is ignored. In that case the remaining rows decide.
 std::vector<ResultRow> RejectionsIn(const engine::Answer& answer, bool was_denied,
                                     engine::Part part) {
   std::vector<ResultRow> out;
@@ -97,14 +100,16 @@ std::vector<ResultRow> RejectionsIn(const engine::Answer& answer, bool was_denie
   }
   if (out.empty()) out.push_back(RejectionByServer(answer.status.message));
   for (ResultRow& row : out) {
-    if (row.outcome == Outcome::kWarn) row.outcome = Outcome::kFail;  // of an unscored policy
+    // An unscored policy only warns.
+    if (row.outcome == Outcome::kWarn) row.outcome = Outcome::kFail;
     if (row.action.empty() || !policy::Refuses(row.action)) row.action = "Deny";
   }
   return out;
 }
 
-// The path in the manifest from which a field of `created` comes. It is empty for a list item that
-// Kubernetes or a mutation has added. Those can shift the other items, so items are found by name.
+// Returns the path in the manifest that a field of `created` comes from, or an empty string for a
+// list item that Kubernetes or a mutation added. Added items can shift the other items, so items
+// are matched by name.
 std::string PathInManifest(std::string_view path, Value created, const Value& manifest) {
   const doc::Path steps = doc::ParsePath(path).value_or({});
   if (steps.empty()) return {};
@@ -136,25 +141,26 @@ std::optional<Replacement> FirstObjectOf(const Value& workload, base::Arena& are
   return replacements.front();
 }
 
-// One request of a controller. All arguments are borrowed.
+// Evaluates one create request of a controller. All constructor arguments are borrowed.
 class CreationRun {
  public:
   CreationRun(const engine::Snapshot& snapshot, const match::AdmissionRequest& request,
               const Value& owner, const RolloutOptions& options, base::Arena& arena)
       : snapshot_(snapshot), request_(request), owner_(owner), options_(options), arena_(arena) {}
 
-  // Nothing if a missing input leaves open what the mutations would make of the object.
+  // Returns nullopt if the result of the mutations is unknown because an input is missing.
   std::optional<Creation> Run() {
     const Value sent = request_.object;
     if (options_.is_advice) {
-      // Most Pods are admitted, and to learn that takes no rows.
+      // Most Pods are admitted, so first try a quick evaluation that produces no rows.
       const engine::Answer quick = engine::Evaluate(snapshot_, request_, options_.engine, arena_);
       out_.object = quick.object;
       if (quick.allowed) AddServerChecks(quick.mutated);
       if (quick.allowed && out_.rejections.empty()) return std::move(out_);
       out_ = {};
     }
-    // In these two parts, a report names every policy that objects, and runs no generate rule.
+    // Evaluate mutation and validation separately, as for a report. That lists every policy that
+    // rejects the object, and runs no generate rule.
     if (!Evaluate(engine::Part::kMutation)) return std::nullopt;
     if (!options_.is_advice && request_.kind.kind == "Pod") AddPluginRefusals();
     request_.object = out_.object;
@@ -164,7 +170,8 @@ class CreationRun {
   }
 
  private:
-  // Returns false if this is advice, and a policy has lacked an object.
+  // Returns false if the run only warns (`is_advice`) and a policy needed an object that is
+  // missing.
   bool Evaluate(engine::Part part) {
     engine::Options options = options_.engine;
     options.purpose = policy::Purpose::kReport;
@@ -197,14 +204,15 @@ class CreationRun {
   void AddPluginRefusals() {
     for (const validation::FieldError& error : PluginRefusals(
              snapshot_, request_, out_.object, options_.engine.providers->params, arena_)) {
-      // The engine reports a refusal that follows a mutation, unless a policy objects too.
+      // Avoid duplicates. The engine already reports a plugin's rejection after a mutation, unless
+      // a policy rejects the Pod too.
       const std::string message = error.ToString();
       if (std::ranges::count(out_.rejections, message, &ResultRow::message) == 0)
         out_.rejections.push_back(RejectionByServer(arena_.CopyString(message), error.source));
     }
   }
 
-  // Without those that the validation of the owner finds in its template.
+  // Returns `errors` without the errors that validating the owner already finds in its template.
   std::vector<validation::FieldError> BeyondTemplate(
       std::span<const validation::FieldError> errors) const {
     std::vector<validation::FieldError> out(errors.begin(), errors.end());
@@ -229,8 +237,9 @@ class CreationRun {
       }
     };
     const bool is_pod = request_.kind.kind == "Pod";
-    // Advice validates only where errors are likely. A StatefulSet names its Pods, and copies the
-    // name into labels and the hostname, for which it can be too long.
+    // A run that only warns validates only where errors are likely: after a mutation, and for a Pod
+    // with a name. A StatefulSet names its Pods, and copies the name into labels and the hostname,
+    // where it can be too long.
     if (options_.validates &&
         (!options_.is_advice || is_mutated || (is_pod && !request_.name.empty()))) {
       const std::string undecodable =
@@ -315,7 +324,7 @@ std::vector<validation::FieldError> PluginRefusals(const engine::Snapshot& snaps
   }
   if (request.operation != match::Operation::kCreate || objects == nullptr) return errors;
   request.object = mutated;
-  // The server gives a Pod its own requests only after the mutations.
+  // The API server fills in Pod-level resource requests only after the mutations.
   const Value pod = apiserver::CompleteForValidation(request, *snapshot.types, arena,
                                                      apiserver::OfflineFacts(request, {}, arena));
   for (const Value& range : objects->List("v1", "LimitRange", request.ns))
@@ -380,7 +389,7 @@ ResultRow AsRowOfWorkload(ResultRow row, const Value& created, const Value& mani
     row.coarse_path = row.stable_path();
     row.path = arena.CopyString(doc::RenderPath(TemplatePathOf(manifest, kind)));
     row.value = "{...}";
-    row.expected = row.expression = {};  // a remedy would be about the wrong field
+    row.expected = row.expression = {};  // a suggested fix would name the wrong field
   }
   return row;
 }

@@ -23,39 +23,44 @@ namespace portcullis::pipeline {
 struct RolloutOptions {
   // The caller sets `providers`, and may set `only`, `first_validation`, `observer` and `silences`.
   engine::Options engine;
-  // The caller only warns. So it needs no rows but the rejections, and none of those that may be
-  // due to a missing input, such as a Namespace or the answer of a registry. Otherwise the Pod is
-  // judged like one that the user wrote.
+  // If true, the caller only warns. It then gets only rejections, and none that may be due to a
+  // missing input, such as a Namespace or a registry's answer. If false, the Pod is judged like a
+  // Pod that the user wrote.
   bool is_advice = false;
-  bool validates = false;                // as the API server does
-  bool checks_pod_security = false;      // by the labels of the Namespace
-  lookup::TaskRunner* runner = nullptr;  // behind `providers`; null if they contact nothing
+  bool validates = false;            // run the API server's validation
+  bool checks_pod_security = false;  // enforce the Namespace's Pod Security labels
+  // Runs the network requests of `providers`. It is null if they make none.
+  lookup::TaskRunner* runner = nullptr;
 };
 
-// One request of a controller. The paths of its rows lead into `object`.
+// The result of one create request of a controller. The field paths in its rows refer to `object`.
 struct Creation {
   doc::Value object;                          // the Pod or Job, after its mutations
-  std::vector<policy::ResultRow> rows;        // all that the policies say
+  std::vector<policy::ResultRow> rows;        // all results of the policies
   std::vector<policy::ResultRow> rejections;  // why the request fails; empty if it succeeds
   std::vector<policy::ResultRow> approvals;   // passes and skips of checks that could reject it
   bool has_outage = false;                    // a registry or a service gave no answer
 };
 
-// The user's policies that may deny or mutate a Pod or Job that is created. Advice needs no others.
+// Returns the user's policies that may deny or mutate a new Pod or Job. With `is_advice`, no other
+// policies are needed.
 std::unordered_set<const policy::PolicyInfo*> PoliciesThatDecideRollouts(
     const engine::Snapshot& snapshot, const world::PolicySources& sources);
 
-// False if the object is no workload, or is scaled to zero, paused, suspended or owned by another.
+// Returns false if the object is not a workload, or is scaled to zero, paused, suspended or owned
+// by another workload.
 bool StartsPods(const doc::Value& workload, base::Arena& arena);
 
-// Calls `take` for each request. Advice ends with the first that is rejected. `workload` is the
-// object after its own mutations. It does nothing for an object that starts no Pods.
+// Calls `take` for each request that the controllers would send. With `is_advice`, it stops after
+// the first rejected request. `workload` is the object after its own mutations. Does nothing for an
+// object that starts no Pods.
 void FollowRollout(const engine::Snapshot& snapshot, const doc::Value& workload,
                    const RolloutOptions& options, base::Arena& arena,
                    const std::function<void(const Creation&)>& take);
 
-// Why the built-in plug-ins refuse the Pod of a request, which is as engine::RequestOf gives it, or
-// what the mutations make of it. Only the classes, LimitRanges and quotas in `objects` count.
+// Returns why the built-in admission plugins reject the Pod in `request`, or its `mutated` form.
+// `request` must come from engine::RequestOf. Only the classes, LimitRanges and quotas in `objects`
+// are considered.
 std::vector<validation::FieldError> PluginRefusals(const engine::Snapshot& snapshot,
                                                    match::AdmissionRequest request,
                                                    const doc::Value& mutated,
@@ -67,7 +72,8 @@ std::vector<validation::FieldError> PluginRefusals(const engine::Snapshot& snaps
 policy::ResultRow AsRowOfWorkload(policy::ResultRow row, const doc::Value& created,
                                   const doc::Value& manifest, base::Arena& arena);
 
-// The one warning about a workload. `rejections` come from AsRowOfWorkload, and are not empty.
+// Returns the single warning that a workload's Pods would be rejected. `rejections` must come from
+// AsRowOfWorkload, and must not be empty.
 base::Error RejectedPodsWarning(const input::Document& workload, std::string_view name,
                                 std::span<const policy::ResultRow> rejections);
 

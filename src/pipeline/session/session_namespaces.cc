@@ -82,7 +82,8 @@ void Session::EvaluateNamespaces() {
   stream_->Rewind();
 }
 
-// A finding rests on a generated limit if the manifest does not have that finding without it.
+// Adds to each finding caused by a generated LimitRange or ResourceQuota the name of the generating
+// policy. A limit causes a finding if the finding disappears without the limit.
 void Session::NameGeneratingPolicies(Visit& visit, Worker& worker, const Work& work) const {
   if (namespaces_.limits().empty() || !visit.result) return;
   engine::Answer& answer = visit.result->answer;
@@ -105,7 +106,7 @@ void Session::NameGeneratingPolicies(Visit& visit, Worker& worker, const Work& w
   };
   const std::set<std::size_t> affected = findings_due_to(limits);
   if (affected.empty()) return;
-  // Several environments may generate the same limit, and those are hidden together.
+  // Several environments may generate the same limit, so hide all its copies together.
   std::map<std::string, std::vector<const GeneratedLimit*>> by_origin;
   for (const GeneratedLimit* limit : limits) by_origin[OriginText(*limit)].push_back(limit);
   std::vector<std::string> all_origins;
@@ -118,7 +119,8 @@ void Session::NameGeneratingPolicies(Visit& visit, Worker& worker, const Work& w
   base::ArenaVector<policy::ResultRow> rows(answer.rows.begin(), answer.rows.end(),
                                             base::ArenaAllocator<policy::ResultRow>(visit.arena));
   for (const std::size_t i : affected) {
-    // If two limits each suffice for the finding, hiding one of them does not show that.
+    // If two limits each suffice for the finding, hiding only one reveals neither. In that case,
+    // name all limits.
     const std::string text = base::Join(origins.contains(i) ? origins[i] : all_origins, "; ");
     rows[i].message = visit.arena.Join({rows[i].message, " (", text, ")"});
   }

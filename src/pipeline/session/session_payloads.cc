@@ -1,4 +1,5 @@
-// How a Session evaluates documents that are no Kubernetes objects (docs/inputs.md).
+// This part of Session evaluates payloads, which are documents that are not Kubernetes objects
+// (docs/inputs.md).
 
 #include <string>
 #include <vector>
@@ -9,7 +10,8 @@
 namespace portcullis::pipeline {
 namespace {
 
-// No policy is about documents of this form: whatever they hold passes.
+// Returns the error for a payload that no policy reads, and that would otherwise pass whatever it
+// holds.
 base::Error UnreadPayload(const input::Document& document, policy::DocumentForm form) {
   const char* mode = form == policy::DocumentForm::kAny           ? "JSON"
                      : form == policy::DocumentForm::kHttpRequest ? "HTTP"
@@ -49,7 +51,8 @@ void Session::EvaluatePayloads(const Take& take, policy::ExpressionObserver* obs
       inputs_.ReportDoubts(outlook.TakeDoubts());
     }
   }
-  // When nothing at all was checked, that is the result of the run.
+  // If nothing at all was checked, the run fails for that reason, so unread payloads are only
+  // warnings.
   for (const base::Error& error : unread) {
     sink_.Add(error, any_rows_ ? input::Severity::kError : input::Severity::kWarning);
   }

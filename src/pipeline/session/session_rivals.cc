@@ -1,5 +1,6 @@
-// Separate roots may define one Namespace, parameter or CRD differently. An object that is as near
-// to each of them is checked with each (docs/configuration.md).
+// Separate parts of a repository may define the same Namespace, parameter or CRD differently. If
+// several such definitions ("rivals") are equally near to an object, the object is checked with
+// each of them (docs/configuration.md).
 
 #include <algorithm>
 #include <cstddef>
@@ -61,7 +62,8 @@ void Session::CheckWithRivals(Visit& visit, Worker& worker, const Work& work) co
     }
   };
   add_rivals({});
-  // The visit itself has used the first. Other definitions may lead to further lookups.
+  // The original evaluation used the first definition. The other definitions may lead to further
+  // lookups, so the list can grow during the loop.
   for (std::size_t i = 1; i < visit.rivals.size() && visit.result; ++i) {
     Visit& other = *visit.others.emplace_back(std::make_unique<Visit>());
     EvaluateAgain(visit, visit.rivals[i], other, worker, work);
@@ -79,7 +81,7 @@ void Session::MergeOthers(Visit& visit) {
       answer.validation.errors.begin(), answer.validation.errors.end(),
       base::ArenaAllocator<validation::FieldError>(visit.arena));
   for (const std::unique_ptr<Visit>& other : visit.others) {
-    // The sink tells each problem once.
+    // Duplicates do no harm, because the sink reports each problem only once.
     visit.problems.insert(visit.problems.end(), other->problems.begin(), other->problems.end());
     for (const std::string& warning : other->server_warnings) {
       if (std::ranges::count(visit.server_warnings, warning) == 0)
@@ -122,7 +124,7 @@ void Session::MergeOthers(Visit& visit) {
       rows.push_back(is_special ? WithDefinitions(row, file, visit.arena) : row);
     }
   }
-  // A rule that fails with one definition has not passed.
+  // If a rule fails with one definition, drop its passes and skips with the other definitions.
   const std::vector<ResultRow> all(rows.begin(), rows.end());
   std::erase_if(rows, [&all](const ResultRow& row) {
     return !report::IsFinding(row.outcome) &&

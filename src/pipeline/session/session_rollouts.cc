@@ -1,5 +1,5 @@
-// When a Session follows a workload to its Pod, and what it does with the results
-// (docs/workloads.md).
+// This part of Session decides when to simulate the Pod of a workload, and adds the results to
+// those of the workload (docs/workloads.md).
 
 #include <algorithm>
 #include <vector>
@@ -20,7 +20,8 @@ namespace {
 
 using policy::ResultRow;
 
-// A result among those of the workload, which must say that it is not about the workload itself.
+// Turns a result of the Pod or Job into a result of its workload. A finding's message then says
+// that it is about the Pod or Job.
 ResultRow AsResultOfWorkload(const ResultRow& row, const Creation& creation,
                              const input::Document& workload, base::Arena& arena) {
   ResultRow out = AsRowOfWorkload(row, creation.object, workload.root, arena);
@@ -54,7 +55,8 @@ base::Result<engine::ManifestResult> Session::Judge(
   PC_ASSIGN(engine::ManifestResult result,
             values_.Evaluate(snapshot, document, old_object, arena, in_cluster));
   if (!overlay.was_used() && !(IsPod(document) && result.answer.mutated)) return result;
-  // The objects that a run prints or saves are those of a run without the flag.
+  // The objects that a run prints or saves must not depend on --check-pods, so mutate the object
+  // again without that flag's effects.
   engine::ManifestOptions plain = options;
   plain.only = [&options](const policy::PolicyInfo& policy) {
     return MayMutate(policy) && (!options.only || options.only(policy));
@@ -110,8 +112,8 @@ bool Session::StartsRollout(const Visit& visit, const engine::Answer& answer) co
   if (visit.snapshot == nullptr || (!options_.check_pods && rollout_policies_.empty()) ||
       !IsWorkload(answer.object) || options_.operation == "CONNECT")
     return false;
-  // A baseline or an ignore may accept what is wrong with the workload itself. Each result that
-  // depends on an unknown variable is withdrawn later.
+  // With --check-pods, check the Pod even if the workload fails, because a baseline or an ignore
+  // may accept that failure. Results that depend on an unknown variable are withdrawn later.
   if (options_.check_pods) return true;
   return visit.variables.unknown.empty() && answer.allowed && answer.validation.errors.empty() &&
          std::ranges::none_of(answer.rows, report::IsValidationFailure);
@@ -131,7 +133,8 @@ void Session::AddRollout(Visit& visit, Worker& worker) const {
   RolloutOptions options;
   options.is_advice = !options_.check_pods;
   options.validates = validate_mode() != ValidateMode::kOff;
-  // With --validate strict, advice would repeat the template's warning about Pod Security.
+  // With --validate strict, the template already gets a Pod Security warning, so do not repeat it
+  // for the Pod.
   options.checks_pod_security =
       options.is_advice ? validate_mode() == ValidateMode::kWarn : options.validates;
   if (options.is_advice) {
@@ -144,7 +147,7 @@ void Session::AddRollout(Visit& visit, Worker& worker) const {
         visit.rollout_rows.push_back(
             AsRowOfWorkload(row, made.object, visit.document.root, visit.arena));
     });
-    worker.offline.TakeDoubts();  // they would fail --strict
+    worker.offline.TakeDoubts();  // discard these warnings, which would fail --strict
     worker.offline.TakeRivals();
     return;
   }
@@ -166,7 +169,8 @@ void Session::AddRollout(Visit& visit, Worker& worker) const {
           !IsUncertain(error, visit.document, visit.variables.unknown))
         rows.push_back(result);
     }
-    // A policy that has checked the template does not pass a second time.
+    // If a policy already has a result for the workload, do not count another pass for its Pod or
+    // Job.
     for (const ResultRow& row : made.approvals) {
       if (std::ranges::count(answer.rows, row.policy, &ResultRow::policy) == 0)
         rows.push_back(AsResultOfWorkload(row, made, visit.document, visit.arena));
@@ -182,7 +186,7 @@ void Session::FollowWorkload(const engine::ManifestResult& result, engine::Optio
                              const TakeCreation& take) {
   if (!StartsRollout(*current_, result.answer)) return;
   base::Arena arena;
-  // The commands that come here have not validated the workload.
+  // The commands that call this function have not validated the workload, so validate it here.
   const auto request = engine::BuildRequest(result.answer.object, {}, {}, types(), arena);
   if (!request.ok() || (!options_.check_pods &&
                         !engine::ValidateObject(*request, false, types(), arena).errors.empty()))

@@ -1,4 +1,5 @@
-// The extra evaluations of a Session, with which baselines, `--fix` and Flux variables experiment.
+// This part of Session runs trials: extra evaluations of altered objects, which baselines, `--fix`
+// and unknown Flux variables need.
 
 #include <cstdint>
 #include <optional>
@@ -44,7 +45,8 @@ engine::ManifestResult Session::Try(const input::Document& document, const Trial
     options.first_validation = trial.first_validation;
     return cluster_trials_->Run(document.root, options).value_or(engine::ManifestResult());
   }
-  // Small, so that exceptions and schedules stay as they are.
+  // Each round advances the clock only a little, so that no exception expires and schedules are
+  // unaffected.
   constexpr std::int64_t kRoundNanoseconds = 1'000'000'000;
   Outlook& outlook = inputs_.outlook();
   provider::Providers providers = outlook.From(document);
@@ -74,7 +76,9 @@ engine::ManifestResult Session::Try(const input::Document& document, const Trial
     options.only = trial.only;
     if (!trial.default_namespace.empty()) options.facts.default_namespace = trial.default_namespace;
     if (!trial.for_output) options.spelled_fields = engine::ManifestOptions::Spelled::kNever;
-    input::Diagnostics reported;  // with the resource itself, as are the doubts
+    // These problems, like the lookup warnings below, are discarded because they are reported with
+    // the resource itself.
+    input::Diagnostics reported;
     result = Judge(current_->snapshot != nullptr ? *current_->snapshot : *snapshot_, document,
                    OldObject(current_->document, reported), options, arena)
                  .value_or(result);

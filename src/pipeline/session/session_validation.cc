@@ -1,5 +1,5 @@
-// Which schema a Session validates an object against, and which errors it does not count
-// (docs/validate.md, docs/reference/checking-files.md).
+// This part of Session chooses the schema against which an object is validated, and decides which
+// errors do not count (docs/validate.md, docs/reference/checking-files.md).
 
 #include <algorithm>
 #include <map>
@@ -24,7 +24,8 @@
 namespace portcullis::pipeline {
 namespace {
 
-// An action of a template reads as null, so a policy's finding at or below a null says nothing.
+// Turns findings at or below a null field into skips. A template action (`{{ ... }}`) is read as
+// null, so such findings mean nothing.
 void SkipTemplatedFields(const input::Document& document, engine::ManifestResult& result,
                          base::Arena& arena) {
   base::ArenaVector<policy::ResultRow> rows(result.answer.rows.begin(), result.answer.rows.end(),
@@ -52,7 +53,8 @@ base::Error PrivilegedWarning() {
   return warning;
 }
 
-// A CRD among the inputs will replace that of the cluster, so it wins.
+// Loads the resources and the cluster's CRDs. A CRD among the inputs takes precedence, because it
+// will replace the cluster's CRD when it is deployed.
 void Session::LoadResources(const std::vector<std::string>& paths,
                             const std::vector<ClusterCrd>& crds) {
   for (const ClusterCrd& crd : crds) {
@@ -85,7 +87,8 @@ void Session::ChooseSchemas(Visit& visit) const {
 base::Result<engine::ManifestResult> Session::JudgeOnce(
     Visit& visit, const doc::Value& old_object, const engine::ManifestOptions& options) const {
   const input::Document& document = visit.document;
-  // A Values file can turn the request into an update.
+  // Use the cache of valid CRDs only for a plain CREATE. A Values file, for example, can turn the
+  // request into an update.
   if (options_.valid_crds == nullptr || document.role != input::DocumentRole::kCrd ||
       !options.validate || !options.defaulting || has_user() ||
       options.facts.operation != match::Operation::kCreate)
@@ -124,7 +127,8 @@ void Session::ValidateWithCatalog(Visit& visit, const doc::Value& old_object,
   if (checked.ok()) visit.result->answer.validation = checked->answer.validation;
 }
 
-// An object that the server cannot decode is invalid like any other, and so is a CRD with errors.
+// Treats an object that the API server cannot decode, or a CRD with errors, like any other invalid
+// object.
 void Session::AddDocumentErrors(Visit& visit) const {
   if (!visit.is_usable && !visit.problems.empty()) {
     visit.is_usable = true;
@@ -159,7 +163,7 @@ void Session::AddValidation(Visit& visit, const Worker& worker) const {
   if (!privileged.empty() && !visit.has_distant_namespace) {
     ExcusePrivileged(*visit.result, visit.arena);
     visit.is_privileged = true;
-    // A gate first asks the baseline about the violations.
+    // A Gate gives this warning itself, after it has compared the violations with the baseline.
     if (!options_.evaluation.has_gate)
       visit.problems.push_back({input::Severity::kWarning, PrivilegedWarning()});
   }
@@ -170,7 +174,8 @@ void Session::AddValidation(Visit& visit, const Worker& worker) const {
       *visit.schemas->types, *visit.result, visit.arena);
 }
 
-// If something may add all the required fields that the object lacks, it is unchecked and no more.
+// Drops the warnings about missing required fields if a kustomization or release may add all of
+// them. The object then only counts as unchecked.
 void Session::DropRepairableWarning(Visit& visit) {
   const auto is_about_missing = [](const input::Diagnostic& problem) {
     return problem.severity == input::Severity::kWarning &&
@@ -188,7 +193,7 @@ void Session::DropRepairableWarning(Visit& visit) {
 }
 
 void Session::AccountForRepairs(Visit& visit) {
-  std::string first;                           // without the value, which may be a secret
+  std::string first;  // The first reason. It omits the field's value, which may be a secret.
   std::map<std::string, std::string> reasons;  // by code
   if (inputs_.reader().found().HasActions(visit.document.input)) {
     SkipTemplatedFields(visit.document, *visit.result, visit.arena);
@@ -243,7 +248,8 @@ void Session::WarnOfMissingNamespace(const Visit& visit) {
   sink_.Warning(warning);
 }
 
-// Policies for Pods match only built-in kinds, but a cluster applies them to every Pod.
+// Records that the Pods of a custom workload were not checked. In a run on files, policies for Pods
+// match only built-in kinds, but a cluster applies them to every Pod.
 void Session::NoteForeignWorkload(Visit& visit) {
   const input::Document& document = visit.document;
   const doc::Value spec = doc::FieldAt(document.root, {"spec"});

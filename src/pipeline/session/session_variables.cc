@@ -1,5 +1,5 @@
-// How a Session reports Flux variables (docs/gitops.md). Invariant: an object with an unresolved
-// variable is recorded as unchecked, unless no check can read it.
+// This part of Session reports unresolved Flux variables (docs/gitops.md). An object with such a
+// variable is always recorded as unchecked, unless no check can read the object.
 
 #include <algorithm>
 #include <cstddef>
@@ -19,7 +19,8 @@
 namespace portcullis::pipeline {
 namespace {
 
-// Whether a selector, the authorizer or a policy's own text asks for objects of this kind.
+// Returns true if a selector, the authorizer, a binding or a policy's lookup may read objects of
+// the document's kind.
 bool IsAskedFor(const input::Document& document, const world::PolicyReads& reads,
                 const schema::TypeTable& types) {
   const std::string_view name = document.kind;
@@ -69,7 +70,7 @@ bool Session::MayBeRead(Visit& visit) {
   auto request = engine::BuildRequest(document.root, {}, {}, types(), visit.arena);
   if (!request.ok()) return true;
   base::ArenaVector<std::uint32_t> candidates{base::ArenaAllocator<std::uint32_t>(visit.arena)};
-  // A values file can choose the operation.
+  // Try every operation, because a Values file can choose any of them.
   for (std::size_t operation = 0; operation < match::kOperationCount; ++operation) {
     request->operation = static_cast<match::Operation>(operation);
     for (const engine::PolicySet::Member& family : set().families())
@@ -79,7 +80,8 @@ bool Session::MayBeRead(Visit& visit) {
 }
 
 std::string Session::ReadBySkippedRules(Visit& visit) {
-  // With `strict` or `failOn`, `diff` compares the digest without a baseline too.
+  // The text is needed only for a digest. Baselines use the digest, and so does `diff` with
+  // `strict` or `failOn`.
   if (options_.apply.baseline.empty() && !options_.strict && options_.apply.fail_on.empty())
     return {};
   const project::VariableScope* scope = visit.variables.scope;

@@ -14,7 +14,7 @@ namespace {
 constexpr const char* kRepeatResourceFlag =
     "-r takes one value: pass the parent directory, or repeat -r for each path";
 
-// What one argument of the command line holds.
+// The contents of one path argument of the command line.
 struct ArgumentContents {
   bool has_policy = false;
   std::vector<const input::Document*> manifests;  // without the parameters of policies
@@ -43,7 +43,8 @@ ArgumentContents ContentsOfArgument(const std::string& argument, Inputs& inputs)
 void ReportStrayManifests(std::span<const std::string> after_resources, Inputs& inputs,
                           DiagnosticSink& sink) {
   std::vector<std::string> unchecked;  // arguments and files
-  // In `-r apps policies data`, the last directory follows the policies, and may be for lookups.
+  // In `-r apps policies data`, the directory `data` comes after the policies, so it may hold
+  // objects for lookups.
   bool follows_policies = false;
   for (const std::string& argument : after_resources) {
     const ArgumentContents contents = ContentsOfArgument(argument, inputs);

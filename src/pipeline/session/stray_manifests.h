@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_PIPELINE_SESSION_STRAY_MANIFESTS_H_
 #define PORTCULLIS_PIPELINE_SESSION_STRAY_MANIFESTS_H_
 
-// Reports manifests that were passed as policies, and that nothing checks. That happens with
-// `-r apps/*`, because -r takes only the first of the shell's words. One thread.
+// Reports manifests that were passed as policies and therefore were not checked. This happens with
+// `-r apps/*`, because -r takes only the first path that the shell expands. It is not thread-safe.
 
 #include <span>
 #include <string>
@@ -12,8 +12,9 @@
 
 namespace portcullis::pipeline {
 
-// A directory among `after_resources` with workloads and no policy is an error. Other stray
-// manifests have a warning each, which this sums up if -q hides them. Call it after Inputs::Build.
+// Reports an error for each directory in `after_resources` that has workloads and no policy. Other
+// stray manifests already have a warning each, and this function prints a summary if -q hides these
+// warnings. Call it after Inputs::Build.
 void ReportStrayManifests(std::span<const std::string> after_resources, Inputs& inputs,
                           DiagnosticSink& sink);
 

@@ -25,7 +25,7 @@ using doc::Value;
 using policy::ResultRow;
 using project::UnknownField;
 
-// Whether `rows` still contain the verdict of `row`.
+// Returns true if `rows` has the same outcome as `row` for the same check.
 bool KeepsVerdict(std::span<const ResultRow> rows, const ResultRow& row) {
   return std::ranges::any_of(rows, [&](const ResultRow& other) {
     return other.policy == row.policy && other.rule == row.rule && other.binding == row.binding &&
@@ -57,14 +57,16 @@ class UnknownValues {
                 std::span<const UnknownField> fields)
       : session_(session), document_(document), fields_(fields) {}
 
-  // The field on which the row depends; null if it holds for every value tried.
+  // Returns the unknown field on which the row depends, or null if the row stays the same for every
+  // value tried.
   const UnknownField* CauseOf(const ResultRow& row) {
     const project::RuleTerms& terms = session_.TermsOf(*row.policy, row.rule);
     const bool is_finding = report::IsFinding(row.outcome);
     for (const UnknownField& field : fields_) {
       const bool is_reported = row.stable_path() == doc::RenderPath(field.path);
       const bool names_path = MentionsPath(terms, field.path);
-      // An unknown map or list cannot be probed, and `${VAR}` makes most parsers fail.
+      // Trying values does not work for an unknown map or list, or after an error, because `${VAR}`
+      // makes most parsers fail.
       const bool is_blind = terms.is_opaque() ||
                             doc::ValueAt(document_.root, field.path).is_null() ||
                             row.outcome == policy::Outcome::kError;
@@ -80,7 +82,8 @@ class UnknownValues {
         is_finding ? &row : nullptr);
   }
 
-  // The field that may decide whether a policy without results matches.
+  // For a policy without results, returns an unknown field whose value may make the policy match
+  // and fail, or null.
   const UnknownField* CauseOfNoMatch(const policy::PolicyInfo& policy) {
     return Probe(
         session_.TrialOf(policy), session_.TermsOf(policy, {}),
@@ -93,14 +96,15 @@ class UnknownValues {
   }
 
  private:
-  // A candidate in the type of the field; nothing if the field cannot hold it.
+  // Adapts a candidate value to the field's type and fixed text. Returns nullopt if the field
+  // cannot hold the value.
   std::optional<Value> Fit(const UnknownField& field, const Value& candidate) {
     if (field.is_string && (!field.prefix.empty() || !field.suffix.empty())) {
       if (!candidate.is_string()) return std::nullopt;
       std::string_view text = candidate.as_string();
       if (text.starts_with(field.prefix)) text.remove_prefix(field.prefix.size());
       if (text.ends_with(field.suffix)) text.remove_suffix(field.suffix.size());
-      // `app:${TAG}` with the constant `*:latest` tries `latest`.
+      // For the field `app:${TAG}` and the rule's constant `*:latest`, this tries `app:latest`.
       if (!field.prefix.empty() && text.size() > 1 && text[0] == 'x' &&
           text[1] == field.prefix.back())
         text.remove_prefix(2);
@@ -151,7 +155,7 @@ class UnknownValues {
     return nullptr;
   }
 
-  // Whether a finding at `field` gave way to one at another unknown field.
+  // Returns true if the finding was at `field`, and `rows` now has it at another unknown field.
   bool MovesToUnknown(std::span<const ResultRow> rows, const ResultRow& finding,
                       const UnknownField& field) const {
     if (finding.stable_path() != doc::RenderPath(field.path)) return false;

@@ -1,10 +1,11 @@
 #ifndef PORTCULLIS_PIPELINE_SESSION_UNKNOWN_VALUES_H_
 #define PORTCULLIS_PIPELINE_SESSION_UNKNOWN_VALUES_H_
 
-// Withdraws the results that depend on a Flux variable without a value. A result depends on a field
-// if it changes for some value of that field; the values tried come from the rule's own constants.
-// Where a rule compares with something else, naming the field is enough. This is a heuristic, so
-// Session counts the object as unchecked whatever is found here. One thread.
+// Withdraws the results that depend on a Flux variable without a value. It tries values from the
+// rule's own constants in the variable's field, and withdraws a result that changes. If a rule
+// compares the field with something other than constants, it is enough that the rule names the
+// field. This is a heuristic, so Session counts the object as unchecked in any case. It is not
+// thread-safe.
 
 #include <span>
 
@@ -13,8 +14,8 @@
 
 namespace portcullis::pipeline {
 
-// Turns the dependent rows of `result` into skips, with a warning at the field. Returns whether any
-// rule depends on an unknown field. New rows live in `arena`.
+// Turns the rows of `result` that depend on one of `fields` into skips, and warns at the field.
+// Returns true if there was such a rule. New rows live in `arena`.
 bool WithdrawUnknownResults(Session& session, const input::Document& document,
                             std::span<const project::UnknownField> fields,
                             engine::ManifestResult& result, base::Arena& arena,

@@ -25,7 +25,7 @@ using validation::RulesApplied;
 
 ValidationError KindOfError(const FieldError& error) {
   using validation::Reason;
-  // The server gives this notice no reason of its own.
+  // The API server gives this notice no reason code of its own, so it is recognized by its text.
   if (error.message.find("some validation rules were not checked") != std::string_view::npos)
     return ValidationError::kRulesSkipped;
   constexpr std::pair<Reason, ValidationError> kKinds[] = {
@@ -43,7 +43,7 @@ ValidationError KindOfError(const FieldError& error) {
   return ValidationError::kInvalid;
 }
 
-// Whether the real value of a Flux variable could make the error go away.
+// Returns true if the real value of a Flux variable could make the error go away.
 bool DependsOn(const FieldError& error, const project::UnknownField& field,
                std::span<const FieldError> all) {
   const doc::Path source = doc::ParsePath(error.source).value_or({});
@@ -59,8 +59,8 @@ bool DependsOn(const FieldError& error, const project::UnknownField& field,
   if (error.reason == validation::Reason::kNotFound)
     return is_under("volumes") || is_under("volumeClaimTemplates");
   if (is_under("stringData")) return source.back() == path.back();
-  // A placeholder may be compared with its neighbors, as a request is with its limit. So may a
-  // string that is not free text.
+  // Validation may compare a placeholder with a neighboring field, such as a resource request with
+  // its limit. That applies to non-strings, and to strings with a required format.
   const bool is_constrained =
       !field.is_string || std::ranges::count(all, doc::RenderPath(path), &FieldError::source) != 0;
   const std::size_t reach = is_under("limits") || is_under("requests") ? 2 : 1;
@@ -78,7 +78,8 @@ void DropUncertainErrors(const ManifestFindings& findings, validation::Result& r
   result = {std::min(result.coverage, RulesApplied::kPartial), {kept.data(), kept.size()}};
 }
 
-// A type error or an unknown field that only the mutated manifest has; empty if there is none.
+// Returns a type error or an unknown field that only the mutated manifest has, or an empty string
+// if there is none.
 std::string NewDecodeError(const doc::Value& written, const doc::Value& mutated,
                            const schema::TypeTable& types) {
   const world::ChangedObjectCheck after = world::CheckChangedObject(mutated, types);
@@ -89,7 +90,8 @@ std::string NewDecodeError(const doc::Value& written, const doc::Value& mutated,
   return *std::ranges::mismatch(after.dropped, before.dropped).in1;
 }
 
-// The range is a setting of the cluster, so a port outside the default one is only suspicious.
+// Warns about node ports outside the default range. This is not an error, because a cluster can
+// configure another range.
 void WarnOfNodePorts(const input::Document& document, DiagnosticSink& sink) {
   const doc::Value* spec = document.written.Find("spec");
   if (document.kind != "Service" || document.api_version != "v1" || spec == nullptr) return;
@@ -106,8 +108,8 @@ void WarnOfNodePorts(const input::Document& document, DiagnosticSink& sink) {
   }
 }
 
-// The field's value for reports, which say that a field without one is not set. A long value is
-// left out whole, because a part of a secret could not be masked.
+// Returns the field's value as reports show it, or an empty string if the field is not set. A long
+// value is omitted rather than truncated, because part of a secret could not be masked.
 std::string ValueText(const doc::Value& object, std::string_view path) {
   constexpr std::size_t kLongest = 100;
   const auto steps = doc::ParsePath(path);
@@ -119,7 +121,7 @@ std::string ValueText(const doc::Value& object, std::string_view path) {
   return json::ToString(*value);
 }
 
-// Whether no further CRD could make a cluster serve the unknown kind of this document.
+// Returns true if no additional CRD could make a cluster serve this document's unknown kind.
 bool CannotBeServed(const input::Document& document, const schema::TypeTable& types) {
   const std::string_view group = schema::ParseApiVersion(document.api_version).group;
   return group.find('.') == std::string_view::npos ||
@@ -238,7 +240,8 @@ std::string WithdrawRepairableErrors(
     return {};
   std::string repairer;
   const auto is_repairable = [&](ValidationError kind, std::string_view path) {
-    if (kind == ValidationError::kRulesSkipped) return !repairer.empty();  // it comes last
+    // This notice comes after all real errors, and is withdrawn if any of them was.
+    if (kind == ValidationError::kRulesSkipped) return !repairer.empty();
     if (kind == ValidationError::kUnknownField || kind == ValidationError::kUnknownKind)
       return false;
     const auto steps = doc::ParsePath(path);
@@ -285,7 +288,8 @@ std::string NewValidationError(const doc::Value& written, const doc::Value& muta
     return request.ok() ? engine::ValidateObject(*request, false, types, arena).errors
                         : std::span<const FieldError>();
   };
-  // Without indexes, because a mutation may move an item that was invalid already.
+  // Compare paths without list indexes, because a mutation may move an item that was already
+  // invalid.
   const auto key = [](const FieldError& error) {
     std::string source(error.source);
     std::erase_if(source, base::IsDigit);
@@ -311,7 +315,7 @@ std::optional<project::Gap> ValidationNotes::AddGap(const input::Document& docum
       reached == RulesApplied::kNone      ? std::pair(Gap::kSchema, "no schema for ")
       : world::IsEncrypted(document.root) ? std::pair(Gap::kEncrypted, "encrypted ")
                                           : std::pair(Gap::kRules, "not all rules are known for ");
-  // Those count only where a check may read them.
+  // Unknown Flux variables are recorded separately, and only if a check may read them.
   if (gap == Gap::kRules && has_unknown_values) return std::nullopt;
   const std::string version(document.api_version);
   record_.AddGap({{gap, version, reason + version + " " + std::string(document.kind)},
@@ -361,7 +365,8 @@ void ValidationNotes::Add(const input::Document& document, const engine::Manifes
   ++(coverage == RulesApplied::kNone ? without_schema_ : partial_)[std::string(document.kind)];
 }
 
-// A kind without a schema that nearly is one of the others is probably misspelled.
+// Warns about a kind without a schema whose name is close to that of a validated kind, because it
+// is probably misspelled.
 void ValidationNotes::WarnOfSlips() {
   constexpr std::size_t kMostTypos = 2;
   for (const auto& unknown : unknown_) {
