@@ -1,4 +1,5 @@
-// Who may read an object: an admission plug-in, a binding, or the lookups of a policy.
+// This part of Builder decides whether an admission plugin, a binding or a policy's lookup may read
+// an object.
 
 #include <string_view>
 
@@ -6,7 +7,7 @@
 
 namespace portcullis::world {
 
-// Documents of these roles mean something whatever policies there are.
+// Returns true for CRDs, Namespaces and RBAC objects, which matter regardless of the policies.
 bool Builder::DefinesSomething(input::DocumentRole role) {
   return role == input::DocumentRole::kCrd || role == input::DocumentRole::kNamespace ||
          role == input::DocumentRole::kRbac;
@@ -23,8 +24,9 @@ bool Builder::IsReadByPlugins(std::string_view kind) const {
          (kind == "ResourceQuota" && options_.keeps_quotas);
 }
 
-// Of a million ConfigMaps hardly one is a parameter. Of unknown kinds every object is kept: it
-// tells how the kind is scoped.
+// Keeps only objects whose name a binding may use, because very few ConfigMaps are parameters.
+// Every object of an unknown parameter kind is kept, because it shows whether the kind is
+// namespaced.
 bool Builder::IsKeptAsParam(const input::Document& document) const {
   return reads_.IsParam(document.api_version, document.kind) &&
          (reads_.IsParamName(document.name()) ||

@@ -1,5 +1,6 @@
-// The two passes in which a Builder takes what lookups may find from the objects under test. The
-// first runs before the policies are compiled, and the second keeps what those policies read.
+// This part of Builder collects, in two passes, the objects under test that lookups may find. The
+// first pass runs before the policies are compiled. The second pass keeps the objects that the
+// compiled policies read.
 
 #include <algorithm>
 #include <string_view>
@@ -69,7 +70,8 @@ void Builder::AddResources(input::DocumentStream& stream, VariantSource variants
   streams_.push_back(&stream);
 }
 
-// Repeated variants are stored only where policies look, so that a lookup of such an object warns.
+// Further Flux variants of an object with the same name are stored only if policies may read them,
+// so that a lookup of such an object gives a warning.
 void Builder::KeepResourcesThatPoliciesRead() {
   const bool reads_namespaces =
       has_repeated_namespaces_ && std::ranges::any_of(sources_.all(), ReadsNamespaceObject);

@@ -23,7 +23,7 @@
 namespace portcullis::world {
 namespace {
 
-// Ignores descriptions, and the order of keys, which Kustomize changes.
+// Hashes a schema. It ignores descriptions, and also the order of keys, which Kustomize changes.
 std::uint64_t SchemaHash(const doc::Value& value) {
   const std::hash<std::string_view> hash;
   std::uint64_t out = 1;
@@ -86,7 +86,7 @@ base::ErrorList CrdDefinitions::ErrorsOf(const input::Document& crd) const {
   if (crd.role != input::DocumentRole::kCrd ||
       !unusable_.contains({std::string(crd.name()), std::string(crd.file)}))
     return {};
-  // The file may hold a usable one of that name, too.
+  // Check this document again, because the same file may also hold a usable CRD of this name.
   return schema::TypeTable().AddCrd(crd.root);
 }
 

@@ -1,12 +1,12 @@
 #ifndef PORTCULLIS_WORLD_CRD_DEFINITIONS_H_
 #define PORTCULLIS_WORLD_CRD_DEFINITIONS_H_
 
-// The CRDs among the objects under test. A repository may hold several definitions of one kind, for
-// different environments or releases, and patches of them. The first complete one defines the kind
-// in the snapshot; an object is checked against the one nearest to its file
-// (docs/reference/checking-files.md).
+// Holds the CRDs among the objects under test. A repository may have several definitions of one
+// kind, for different environments or releases, and also patches of them. The first complete
+// definition goes into the snapshot, but each object is checked against the definition nearest to
+// its file (docs/reference/checking-files.md).
 //
-// Filled by one thread. After Finish, reading is thread-safe.
+// Fill it on one thread. After Finish, reading is thread-safe.
 
 #include <cstddef>
 #include <cstdint>
@@ -27,29 +27,31 @@ bool HaveSameSpec(const input::Document& a, const input::Document& b);
 
 class CrdDefinitions {
  public:
-  // Returns whether the CRD became the one that `types` holds for its name.
+  // Records the CRD. Returns true if it is the first usable CRD of its name, in which case it is
+  // added to `types`.
   bool Add(const input::Document& crd, schema::TypeTable& types);
-  // Why those CRDs are unusable whose name has no usable one.
+  // Returns the errors of the unusable CRDs, except where another CRD of the same name is usable.
   base::ErrorList Errors() const;
   // Call it once, when the snapshot is complete.
   void Finish(const engine::Snapshot& snapshot);
 
   struct Choice {
-    const engine::Snapshot* snapshot = nullptr;  // null: the common one
-    const base::SourceSpan* place = nullptr;     // null: no CRD among the manifests has the kind
-    std::vector<std::string_view> rivals = {};   // files of equally near CRDs, if those differ
+    const engine::Snapshot* snapshot = nullptr;  // null if the common snapshot applies
+    // The CRD's location. It is null if no CRD among the manifests defines the kind.
+    const base::SourceSpan* place = nullptr;
+    std::vector<std::string_view> rivals = {};  // files of equally near CRDs, if those differ
   };
-  // The definition nearest to the object; of equally near ones, that nearest to the file
-  // `preferred`, which may be empty.
+  // Returns the definition nearest to the object's file. Among equally near definitions, it picks
+  // the nearest to the file `preferred`, which may be empty.
   Choice Choose(const input::Document& object, std::string_view preferred) const;
   bool has_variants() const { return has_variants_; }
-  // Why this CRD is unusable; empty if it is not.
+  // Returns why this CRD is unusable, or an empty list if it is usable.
   base::ErrorList ErrorsOf(const input::Document& crd) const;
-  // Whether the document is a fragment of a CRD that is complete elsewhere.
+  // Returns true if the document is a fragment of a CRD that is complete elsewhere.
   bool IsPatch(const input::Document& document) const;
 
  private:
-  // Definitions that validate alike.
+  // A group of definitions of one CRD that validate objects in the same way.
   struct Variant {
     std::uint64_t hash = 0;
     std::vector<base::SourceSpan> places;

@@ -14,7 +14,7 @@
 namespace portcullis::world {
 namespace {
 
-// Whether the policy declares a parameter, but was evaluated without one.
+// Returns true if the policy declares a parameter, but was evaluated without one.
 bool HasNullParams(const policy::ResultRow& row, const PolicySources& sources) {
   const PolicySource* policy = sources.FindPolicy(*row.policy);
   if (policy == nullptr || !doc::FieldAt(policy->document.root, {"spec", "paramKind"}).is_map())
@@ -29,8 +29,8 @@ bool HasNullParams(const policy::ResultRow& row, const PolicySources& sources) {
   });
 }
 
-// Returns true if `evaluated` is the variable `written`, or what autogen makes of it for a
-// workload.
+// Returns true if `evaluated` is the variable `written`, either unchanged or as autogen rewrites it
+// for a workload.
 bool IsFormOfVariable(std::string_view evaluated, std::string_view written) {
   for (const std::string_view object : {"request.object.", "request.oldObject."}) {
     if (written.starts_with(object) && evaluated.starts_with(object))
@@ -39,8 +39,8 @@ bool IsFormOfVariable(std::string_view evaluated, std::string_view written) {
   return evaluated == written;
 }
 
-// Returns the help for the variable as its author wrote it. The error has the form that autogen
-// has made for a workload, and copying that form into a rule for Pods would break the rule.
+// Returns a hint that quotes the variable as its author wrote it. The error quotes the form that
+// autogen made for a workload, and copying that form into a rule for Pods would break the rule.
 std::string HelpForWrittenVariable(guide::AbsentKey absent, const doc::Value& policy,
                                    doc::Path path, std::string_view rule_name,
                                    const schema::Kind* kind) {

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_WORLD_ERROR_HINTS_H_
 #define PORTCULLIS_WORLD_ERROR_HINTS_H_
 
-// Hints for errors that come up while policies are evaluated. A pure function.
+// Gives hints for errors that occur while policies are evaluated. It has no side effects.
 
 #include <string>
 
@@ -11,8 +11,8 @@
 
 namespace portcullis::world {
 
-// What the author of the policy can do about `row`, which is an error. `kind` is that of the
-// object, or null if it is unknown. Empty if nothing can be added to the message.
+// Returns a hint that tells the policy's author how to fix the error in `row`, or an empty string
+// if there is nothing to add to the message. `kind` is the object's kind, or null if it is unknown.
 std::string HintForError(const policy::ResultRow& row, const schema::Kind* kind,
                          const PolicySources& sources);
 

@@ -21,8 +21,8 @@ namespace portcullis::world {
 // variants live in the arena.
 using VariantSource = std::function<std::vector<doc::Value>(const input::Document&, base::Arena&)>;
 
-// Returns the first of `variants` that has the name and the namespace of `variant`, if that is an
-// earlier one. Otherwise returns null. `variant` is an element of `variants`.
+// Returns the first element of `variants` that comes before `variant` and has the same name and
+// namespace, or null. `variant` must be an element of `variants`.
 const doc::Value* EarlierNamesake(std::span<const doc::Value> variants, const doc::Value& variant);
 
 // Returns true if the API server would treat Pods differently with these two variants: they are

@@ -13,7 +13,7 @@
 namespace portcullis::world {
 namespace {
 
-// What an exception must look like to name `policy`.
+// Returns a hint on how an exception must be written to refer to `policy`.
 std::string HintForExceptionOf(const input::Document& policy, const input::Document& exception) {
   const std::string name(policy.name());
   const std::string kind(policy.kind);

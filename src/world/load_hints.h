@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_WORLD_LOAD_HINTS_H_
 #define PORTCULLIS_WORLD_LOAD_HINTS_H_
 
-// Hints for errors that come up while policies are loaded. Pure functions.
+// Gives hints for errors that occur while policies are loaded. The functions have no side effects.
 
 #include <string>
 
@@ -12,13 +12,14 @@
 
 namespace portcullis::world {
 
-// For a binding or exception whose policy was not found. `path` leads to the name or the kind that
-// it gives for that policy. Empty if no policy is similar.
+// Returns a hint for a binding or exception whose policy was not found, or an empty string if no
+// policy is similar. `path` is the field of `referrer` that holds the policy's name or kind.
 std::string HintForMissingPolicy(const input::Document& referrer, doc::Path path,
                                  const PolicySources& sources);
 
-// Advises quotes if the error is about a field such as `expression: !has(object.spec.hostPID)`, or
-// about one with a variable such as `{{ labels.cost-center }}`. It also corrects `{{ object }}`.
+// Adds a hint to use quotes if the error is about a field such as `expression:
+// !has(object.spec.hostPID)`, or about a variable such as `{{ labels.cost-center }}`. It also
+// suggests a correction for `{{ object }}`.
 void AddHintForMissingQuotes(const input::Document& document, base::Error& error);
 
 }  // namespace portcullis::world

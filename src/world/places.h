@@ -22,9 +22,9 @@ std::string AbsoluteSource(std::string_view name);
 // Returns the length of the deepest directory that contains both paths, with its trailing slash.
 std::size_t SharedDirectoryLength(std::string_view a, std::string_view b);
 
-// Returns the end of an absolute path, whose names may say which environment a file belongs to. It
-// leaves out the first `shared` characters, and the path of the repository in which the program
-// runs.
+// Returns the end of an absolute path, where directory names may show which environment a file
+// belongs to. It omits the first `shared` characters, and the path of the repository in which the
+// program runs.
 std::string_view PartBelow(std::string_view path, std::size_t shared);
 
 }  // namespace portcullis::world
