@@ -24,7 +24,8 @@
 namespace portcullis::project {
 namespace {
 
-// Whether a Flux Kustomization's patches may send the releases that it deploys to other files.
+// Returns true if the patches of a Flux Kustomization may point the releases that it deploys at
+// other files.
 bool MayRedirectChildren(const input::Document& release, std::span<const OutsideChange> changes) {
   const auto is_nested = [](const PatchedField& field) {
     return field.pointer.starts_with("/spec/patches") ||
@@ -42,7 +43,7 @@ bool MayRedirectChildren(const input::Document& release, std::span<const Outside
                              });
 }
 
-// Absolute paths.
+// Returns the absolute paths of the repository's git submodules that are not checked out.
 std::vector<std::string> EmptySubmodulesOf(const std::string& repository) {
   std::vector<std::string> empty;
   const std::string text = FileText(repository + "/.gitmodules");
@@ -53,14 +54,16 @@ std::vector<std::string> EmptySubmodulesOf(const std::string& repository) {
     std::string name(go::TrimSpace(line.substr(equals + 1)));
     std::erase(name, '"');
     std::string path = AbsolutePath(std::filesystem::path(repository) / name);
-    // Git makes the directory even then, so an entry without one is left over.
+    // Git creates the directory even for a submodule that is not checked out, so an entry without a
+    // directory is stale.
     if (std::error_code error; std::filesystem::is_empty(path, error))
       empty.push_back(std::move(path));
   }
   return empty;
 }
 
-// The form that counts is the one that is written, so a release that patches it deploys another.
+// Maps each deployed path to the releases that deploy it. A release that patches the manifests does
+// not deploy them as they are written, so it is listed in `of_source` but not in `of_form`.
 std::map<std::string, Deployers> DeployersByPath(GitOpsIndex& index, FluxVariables& variables) {
   base::Arena arena;
   std::vector<input::Document> releases;
@@ -147,7 +150,8 @@ std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::stri
   return files;
 }
 
-// Their patches and data are no manifests, and they may repair the inputs.
+// Loads the kustomizations outside the inputs. They tell which files are patches or data rather
+// than manifests, and they may correct invalid fields of the inputs.
 void RepositoryReader::ReadOutsideKustomizations(const InputPaths& inputs) {
   for (const std::string& repository : inputs.Repositories()) {
     for (const input::InputFile& file : index_.files().Outside(repository)) {
@@ -157,7 +161,8 @@ void RepositoryReader::ReadOutsideKustomizations(const InputPaths& inputs) {
   }
 }
 
-// A file that git ignores may be generated before the build.
+// Reports the files that a kustomization lists but that do not exist. A file that git ignores is
+// not reported, because it may be generated before the build.
 void RepositoryReader::ReportMissing(const FoundFiles::Sorted& sorted,
                                      input::Diagnostics& problems) {
   for (const auto& [directory, file] : sorted.missing) {
@@ -170,7 +175,8 @@ void RepositoryReader::ReportMissing(const FoundFiles::Sorted& sorted,
   }
 }
 
-// A search omits hidden names, but Flux and Argo CD do not.
+// Records as unchecked the hidden files that a release deploys. The search for manifests skips
+// names that begin with a dot, but Flux and Argo CD do not.
 void RepositoryReader::RecordHidden(std::span<const std::string> paths,
                                     const std::vector<input::InputFile>& files) {
   for (const std::string& path : paths) {
@@ -191,7 +197,8 @@ void RepositoryReader::RecordHidden(std::span<const std::string> paths,
   }
 }
 
-// A clone leaves submodules empty, but Flux and Argo CD may fetch them.
+// Records empty git submodules as unchecked. A clone leaves them empty, but Flux and Argo CD may
+// fetch them.
 void RepositoryReader::RecordEmptySubmodules(const InputPaths& inputs) {
   for (const std::string& repository : inputs.Repositories()) {
     for (const std::string& path : EmptySubmodulesOf(repository)) {
@@ -206,7 +213,8 @@ void RepositoryReader::RecordEmptySubmodules(const InputPaths& inputs) {
   }
 }
 
-// In what this run did not build or render itself.
+// Reports objects that are defined twice in the kustomizations and charts that this run did not
+// build or render itself.
 void RepositoryReader::ReportRepeats(const InputPaths& inputs,
                                      const std::vector<input::InputFile>& files,
                                      input::Diagnostics& problems) {
@@ -218,7 +226,8 @@ void RepositoryReader::ReportRepeats(const InputPaths& inputs,
   for (base::Error& error : RepeatsInKustomizations(directories, graph_, index_.files()))
     problems.push_back({options_.validates ? input::Severity::kError : input::Severity::kWarning,
                         std::move(error)});
-  std::map<std::string, std::vector<input::InputFile>> charts;  // templates without an action
+  // The templates that have no `{{ }}` action, by chart directory.
+  std::map<std::string, std::vector<input::InputFile>> charts;
   for (const input::InputFile& file : files) {
     if (file.spool != nullptr) {
       AddAsWarnings(RepeatsInPipedCharts(file), problems);
@@ -247,7 +256,8 @@ void RepositoryReader::ReportObstacles(input::Diagnostics& problems) {
   }
 }
 
-// People also apply a base itself, unless the repository's releases say how it is deployed.
+// Records the Kustomize bases that were checked only as changed by an overlay. Users may also apply
+// a base directly, unless the repository's releases say how it is deployed.
 void RepositoryReader::RecordChangedBases(const FoundFiles::Sorted& sorted,
                                           const std::vector<input::InputFile>& files) {
   if (sorted.bases.empty()) return;
@@ -291,8 +301,9 @@ void RepositoryReader::Render(const FoundFiles::Sorted& sorted,
   }
 }
 
-// Fleet adds a chart's output and other values to what it builds. That explains neither a missing
-// tool nor a failed download.
+// Reports a failed build as an error, or only as unchecked if it is in a Rancher Fleet bundle:
+// Fleet adds a chart's output and other values that the build may need. A missing tool or a failed
+// download is always an error.
 void RepositoryReader::ReportFailedBuild(base::Error error, InputUse use,
                                          input::Diagnostics& problems) {
   if (found_.IsInFleetBundle(error.span.file) && error.code != base::ErrorCode::kNotFound &&
@@ -311,12 +322,13 @@ void RepositoryReader::RecordUnrendered(const ReleaseRenderer::Unchecked& unchec
     ReportFailedBuild(*reason.error, use, problems);
   } else if (reason.error) {
     if (found_.AddFailedRelease(release, reason)) return;
-    // No baseline accepts this code. An entry for the source alone would not cover the values.
+    // No baseline accepts the error code set here. A baseline entry for the source alone would not
+    // cover the release's values.
     problems.push_back({input::Severity::kError, *reason.error});
     problems.back().error.code = base::ErrorCode::kUnsupported;
   } else if (use == InputUse::kPolicies &&
              (reason.gap != Gap::kRelease || reason.code.starts_with("unrendered"))) {
-    // Policies that are not loaded would let everything pass.
+    // This is an error, because policies that are not loaded would let every object pass.
     problems.push_back({input::Severity::kError, base::OutputError(source, reason.text)});
   } else if (release.kind.empty()) {
     found_.AddUncheckedRelease(source, use, reason);
@@ -381,7 +393,8 @@ Deployers RepositoryReader::DeployersOf(const input::Document& document,
 std::string RepositoryReader::RepairerOf(const input::Document& document,
                                          const InvalidField& field) {
   dependent_.emplace(document.input);
-  // Where an invalid object is only a warning, it is enough that the variable's release is counted.
+  // If an invalid object causes only a warning, a field with a `${variable}` needs no repairer. It
+  // is enough that the release that sets the variable is reported as unchecked.
   const doc::Value* value = doc::Lookup(document.root, field.path);
   const bool fails = options_.validates || (options_.fails_invalid && !options_.reads_as_version_2);
   if (!fails && value != nullptr && value->is_string() &&
@@ -422,11 +435,13 @@ bool RepositoryReader::GetsNoNamespace(const input::Document& document) {
          RepairerOf(document, {doc::Path{"metadata", "namespace"}, /*is_missing=*/true}).empty();
 }
 
-// All reasons, so that one that a baseline accepts hides no other.
+// Returns every reason why the release is not fully checked, so that a reason that a baseline
+// accepts cannot hide another.
 std::vector<UncheckedReason> RepositoryReader::WhyUnchecked(const input::Document& release) {
   std::vector<UncheckedReason> reasons;
   base::Arena arena;
-  // An outside release that patches an input is recorded itself.
+  // Patches by other releases are ignored here, because the patching release is itself recorded as
+  // unchecked.
   const std::vector<OutsideChange> changes = index_.ChangesTo(release);
   const auto change = std::ranges::find(changes, false, &OutsideChange::is_by_release);
   const std::string patched_by = change == changes.end() ? "" : change->file;
@@ -458,7 +473,8 @@ std::vector<UncheckedReason> RepositoryReader::WhyUnchecked(const input::Documen
             ", which was not applied; add that directory to the resources and use --render");
   }
   for (const ReleasePlan::Path& path : plan.paths) {
-    if (path.changes_objects() || bases_.contains(path.source)) continue;  // it was built whole
+    // A path that the release changes, or that is a Kustomize base, is built as a whole.
+    if (path.changes_objects() || bases_.contains(path.source)) continue;
     const std::filesystem::path part = FirstUncheckedPart(path.source, index_, found_);
     if (part.empty()) continue;
     add("part:" + part.lexically_relative(path.source).string(),
@@ -469,7 +485,8 @@ std::vector<UncheckedReason> RepositoryReader::WhyUnchecked(const input::Documen
   std::ranges::move(WhyOtherRevision(release, index_), std::back_inserter(reasons));
   std::ranges::copy(plan.remote_charts, std::back_inserter(reasons));
   const bool is_rendered = options_.render && !(plan.charts.empty() && plan.paths.empty());
-  if (reasons.empty() && release.kind == "Kustomization") return reasons;  // it has no values files
+  // A Flux Kustomization has no values files.
+  if (reasons.empty() && release.kind == "Kustomization") return reasons;
   const ReleaseValues values = ValuesOf(release, index_, variables_);
   found_.AddUsedValues(values.files);
   for (UncheckedReason& reason : reasons) {

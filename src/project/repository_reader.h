@@ -87,8 +87,8 @@ class RepositoryReader {
     return context_.origins.WithoutHash(document, name);
   }
 
-  // Whether one of the functions above has consulted other files about an object of this input, or
-  // those decide how it is read.
+  // Returns true if one of the functions above has consulted other files about an object of this
+  // input, or if other files decide how the input is read.
   bool DependsOnOtherFiles(const std::string& input) const {
     return dependent_.contains(input) || found_.HasActions(input);
   }
@@ -148,9 +148,11 @@ class RepositoryReader {
   std::set<std::string> bases_;
   // Maps the absolute path of each deployed file and directory to the releases that deploy it.
   std::optional<std::map<std::string, Deployers>> deployers_as_written_;
-  // The templates among the policies that left a policy out, as messages show them.
+  // The templates among the policy inputs that rendered without their policy, as messages show
+  // them.
   std::vector<std::string> unrendered_policies_;
-  std::set<std::string> dependent_;  // see DependsOnOtherFiles
+  // The inputs for which other files were consulted (see DependsOnOtherFiles).
+  std::set<std::string> dependent_;
   Repairs repairs_;
   MissingPaths missing_paths_;
   RenderContext context_;

@@ -28,7 +28,8 @@ bool IsKeywordSet(const Value& schema, std::string_view keyword, bool value) {
   return found != nullptr && found->is_bool() && found->as_bool() == value;
 }
 
-// The types that `type` names, or else those of alternatives that say nothing but a type.
+// Returns the types that the schema's `type` names. Without `type`, returns the types of its
+// `oneOf` or `anyOf` alternatives, if each of them has nothing but a type.
 std::set<std::string_view> TypesOf(const Value& schema) {
   std::set<std::string_view> types;
   if (!schema.StringAt("type").empty()) types.insert(schema.StringAt("type"));
@@ -49,13 +50,14 @@ class SchemaConverter {
  public:
   SchemaConverter(const Value& root, base::Arena& arena) : root_(root), arena_(arena) {}
 
-  // `is_condition`: below `oneOf` and the like, where a schema only tests values.
+  // Converts one schema node. `is_condition` is true below `oneOf`, `anyOf`, `allOf` and `not`,
+  // where a schema only tests values.
   base::Result<Value> Convert(const Value& schema, bool is_condition) {
     constexpr std::size_t kMostNodes = 500'000;
     constexpr std::size_t kDeepest = 150;
     if (++nodes_ > kMostNodes || stack_.size() > kDeepest)
       return base::Error(base::ErrorCode::kResourceLimit, "the schema is too large");
-    // A schema that contains itself allows anything there, as `true` does.
+    // Where a schema refers to itself, any value is allowed, as with the schema `true`.
     if (!schema.is_map() || std::ranges::count(stack_, schema.bits()) != 0)
       return is_condition ? Value::EmptyMap() : Anything();
     stack_.push_back(schema.bits());
@@ -138,7 +140,8 @@ class SchemaConverter {
         PC_ASSIGN(const Value one, Convert(condition, true));
         conditions.Add(one);
       }
-      // An alternative that has lost its only keyword would make `oneOf` match twice.
+      // An alternative whose only keyword was dropped matches every value, so `oneOf` would match
+      // twice. Such a `oneOf` is left out.
       const bool is_lossy =
           keyword == "oneOf" &&
           std::ranges::any_of(conditions.items(), [](const Value& one) { return one.size() == 0; });
@@ -151,8 +154,9 @@ class SchemaConverter {
     return {};
   }
 
-  // A JSON Schema allows unknown fields unless it says otherwise, and a CRD the reverse. Catalogues
-  // do not say it for the root, whose fields a cluster checks all the same.
+  // Adds the keywords that a structural schema needs. A JSON Schema allows unknown fields by
+  // default, while a CRD does not. Published schemas do not forbid unknown fields at the root, but
+  // a cluster checks the root's fields, so a root with `properties` forbids them by default.
   void CompleteStructure(const Value& schema, doc::MapBuilder& out) {
     const Value* named = out.Find("type");
     const std::string_view type = named == nullptr ? "" : named->as_string();

@@ -19,7 +19,8 @@ constexpr std::pair<std::string_view, std::string_view> kCatalogs[] = {
     {"crds-catalog", "https://raw.githubusercontent.com/datreeio/CRDs-catalog/main"},
     {"flux-schema", "https://raw.githubusercontent.com/fluxcd/flux-schema/main/catalog/latest"}};
 
-// Both catalogues have the first layout. The others are those of kubeconform and its converter.
+// The paths at which a schema may lie below a location. Both catalogues above use the first layout.
+// The others come from kubeconform and its converter.
 constexpr std::string_view kSchemaLayouts[] = {
     "{{.Group}}/{{.Kind}}_{{.Version}}.json",
     "{{.NormalizedKubernetesVersion}}-standalone-strict/{{.Kind}}{{.KindSuffix}}.json",
@@ -40,7 +41,8 @@ base::Result<std::string> FillTemplate(std::string text, const TemplateValues& v
   return text;
 }
 
-// Manifests choose these names, and must not choose the path with them.
+// Returns true if a group, version or kind is safe to put into a path or URL. These names come from
+// manifests, which must not be able to choose the path.
 bool IsPlainName(const std::string& name) {
   return !name.empty() && !name.starts_with('.') &&
          name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-.") == std::string::npos;
@@ -91,7 +93,8 @@ base::Result<std::vector<std::string>> SchemaPlaces(std::string_view location,
                               .append(stem.ends_with('/') ? "" : "/")
                               .append(layout)
                               .append(location.substr(stem.size())));
-      if (IsSchemaUrl(location)) break;  // each guess would be a request
+      // For a URL, only the first layout is tried, because each would cost a request.
+      if (IsSchemaUrl(location)) break;
     }
   }
   for (const std::string& text : templates) {
@@ -108,7 +111,7 @@ base::Result<std::vector<std::string>> SchemaPlaces(std::string_view location,
 std::string CatalogInComment(std::string_view text, std::string_view api_version,
                              std::string_view kind) {
   constexpr std::string_view kComment = "yaml-language-server: $schema=";
-  // The result is shown as part of a command.
+  // The URL is shown as part of a shell command, so only these characters are accepted.
   constexpr std::string_view kSafe =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._:/";
   const std::size_t at = text.find(kComment);

@@ -36,7 +36,8 @@ std::set<std::string> PartsOfChangedBuilds(const ChangedFiles& changed, Graph& g
   return parts;
 }
 
-// Whether the release's file has changed, or a variable that a parent substitutes in it.
+// Returns true if the release's file has changed, or a file that defines the variables that a
+// parent Flux Kustomization substitutes in the release.
 bool HasReleaseChanged(const GitOpsIndex::Object& release, const ChangedFiles& changed,
                        FluxVariables& variables) {
   const auto has_changed = [&](const std::string& file) { return changed.Contains(file); };

@@ -14,8 +14,8 @@
 namespace portcullis::project {
 
 // Adds to `changed` every file that a changed or deleted kustomization, chart or release includes
-// or may have included. `old_releases` are those that the changed files had. Returns the files that
-// were added only because of a release.
+// or may have included. `old_releases` are the releases that the changed files defined before the
+// change. Returns the files that were added only because of a release.
 PathSet AddIncludedFiles(ChangedFiles& changed, std::span<const input::Document> old_releases,
                          GitOpsIndex& index, FluxVariables& variables);
 

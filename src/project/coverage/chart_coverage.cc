@@ -18,9 +18,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Rendered texts by the absolute path of their template.
+// Maps the absolute path of each template to its rendered text.
 using RenderedSources = std::map<std::string, std::string_view>;
-// The outermost keys of YAML files that hold no object, by absolute path.
+// Maps the absolute path of each YAML file that holds no Kubernetes object to its top-level keys.
 using ValuesFiles = std::map<std::string, std::vector<std::string>>;
 struct IdleTemplates {
   std::vector<std::string> whole;
@@ -35,7 +35,8 @@ RenderedSources RenderedSourcesOf(const ReleaseRenderer::Output& output) {
   return rendered;
 }
 
-// The files below `part` of the chart, relative to the chart.
+// Returns the files below the subdirectory `part` of the chart, relative to the chart. Names that
+// begin with `_` are left out.
 std::vector<std::string> ChartFilesIn(const std::string& chart, const std::string& part) {
   std::vector<std::string> files;
   for (const std::string& file : VisibleFilesBelow(chart + part)) {
@@ -44,15 +45,18 @@ std::vector<std::string> ChartFilesIn(const std::string& chart, const std::strin
   return files;
 }
 
-// Helm gives objects from a file of any name. Other files than manifests usually hold only helpers.
+// Returns true if the template `file` defines objects that are missing from its rendered `output`.
+// Helm renders objects from a file of any name, but a file without a manifest's extension usually
+// holds only helpers.
 bool HasIdleObjects(const std::string& file, std::string_view output) {
   const std::string text = FileText(file);
   if (output.empty() && input::HasManifestExtension(file)) return !HoldsNothing(text);
   return !std::ranges::includes(KindsInTemplate(output), KindsInTemplate(text));
 }
 
-// `output` is the directory after which the chart's output is named: Helm names that of a subchart
-// by its name or alias. `shown` is the same, relative to the top chart.
+// Adds to `idle` the templates of the chart and its subcharts that rendered none or only some of
+// their objects. `output` is the directory under which Helm names the chart's output, which for a
+// subchart ends in its name or alias. `shown` is that directory relative to the top chart.
 void FindIdleTemplates(Graph& graph, const std::string& chart, const std::string& output,
                        const std::string& shown, const RenderedSources& rendered,
                        IdleTemplates& idle) {
@@ -65,7 +69,7 @@ void FindIdleTemplates(Graph& graph, const std::string& chart, const std::string
   }
   std::map<std::string, std::string, std::less<>> directories;  // by the name of the subchart
   for (const std::string& entry : VisibleEntriesOf(chart + "/charts")) {
-    // A link may lead back to the chart.
+    // Symbolic links are skipped, because one may lead back to the chart.
     if (graph.ChartIn(entry) != nullptr && !IsLink(entry))
       directories.emplace(graph.ChartIn(entry)->metadata.StringAt("name"), entry);
   }
@@ -98,8 +102,9 @@ void AddValuesFile(const std::string& path, ValuesFiles& files) {
     files.emplace(AbsolutePath(path), std::move(keys));
 }
 
-// The files that seem to hold values for `chart`, relative to it, and that `counts` accepts.
-// A file is for the chart if the chart reads all its keys, or one if it is named as values.
+// Returns the files that seem to hold values for `chart` and that `counts` accepts, relative to the
+// chart. A file qualifies if the chart reads all its top-level keys. A file with "values" in its
+// path only needs to lie in the chart, or to have one key that the chart reads.
 std::vector<std::string> ValuesFilesOf(const std::string& chart, ValuesFiles loose,
                                        const std::function<bool(const std::string&)>& counts) {
   const std::string root = AbsolutePath(chart);
@@ -133,7 +138,7 @@ std::vector<std::string> ValuesFilesOf(const std::string& chart, ValuesFiles loo
   return unused;
 }
 
-// Those that belong to no chart.
+// Returns the possible values files among `files` that lie in no chart.
 ValuesFiles LooseValuesFiles(std::span<const input::InputFile> files) {
   ValuesFiles found;
   for (const input::InputFile& file : files) {
@@ -143,8 +148,8 @@ ValuesFiles LooseValuesFiles(std::span<const input::InputFile> files) {
   return found;
 }
 
-// The values files that releases name, also those of remote charts and of other clusters. Each of
-// those releases is accounted for by itself.
+// Returns the values files that any release names, including releases of remote charts and of other
+// clusters. Each of those releases is checked or reported separately.
 std::set<std::string> ValuesFilesOfReleases(GitOpsIndex& index) {
   std::set<std::string> files;
   const auto add = [&](const input::Document& from, const std::filesystem::path& path) {
@@ -172,7 +177,7 @@ std::set<std::string> ValuesFilesOfReleases(GitOpsIndex& index) {
     for (const doc::Value& source : ArgoSources(FieldAt(application.root, {"spec"}))) {
       for (const doc::Value& file : doc::Items(FieldAt(source, {"helm"}), "valueFiles")) {
         const std::string_view name = file.is_string() ? file.as_string() : "";
-        if (name.starts_with('$')) {  // another source
+        if (name.starts_with('$')) {  // `$ref/path` names a file in another source.
           add(application, name.substr(name.find('/') + 1));
         } else if (!name.empty() && source.StringAt("chart").empty()) {
           add(application, std::filesystem::path(source.StringAt("path")) / name);
@@ -183,7 +188,8 @@ std::set<std::string> ValuesFilesOfReleases(GitOpsIndex& index) {
   return files;
 }
 
-// They lie anywhere in a repository.
+// Returns the files of other tools that install charts. They may lie anywhere, so the whole
+// repository of each path in `resources` is searched.
 std::vector<ToolFile> InstallersAround(const InputPaths& resources, GitOpsIndex& index) {
   std::set<std::string> roots = resources.Repositories();
   std::ranges::copy_if(resources.paths(), std::inserter(roots, roots.end()),
@@ -209,7 +215,8 @@ void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& 
   for (const auto& [chart, use] : output.local_charts) {
     const std::string root = AbsolutePath(chart);
     found.AddUsedValues(use.values_files);
-    // Its values may configure the dependency, and the defaults of that may complete its objects.
+    // Nothing is reported for a chart that lacks a dependency. Its values may configure the
+    // dependency, and the dependency's defaults may complete its objects.
     if (use.lacks_dependency) {
       repairs.AddValues(root, "a dependency that was not fetched");
       continue;
@@ -219,7 +226,8 @@ void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& 
     };
     const auto counts = [&, &use = use](const std::string& file) {
       if (use.values_files.contains(file) || index.files().IsOmitted(file)) return false;
-      // A kustomization may put a file into the ConfigMap that a release takes its values from.
+      // A file that a kustomization reads is not reported, because it may go into the ConfigMap
+      // from which a release takes its values.
       return !use.has_release ||
              (is_wanted(file) && !of_releases.contains(file) &&
               index.graph().DescriptionOf(file).empty() && !file.starts_with(root + "/ci/") &&

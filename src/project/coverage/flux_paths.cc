@@ -21,7 +21,8 @@ namespace fs = std::filesystem;
 constexpr std::string_view kNamesThatFluxOmits[] = {".git", ".github", ".circleci", ".sops.yaml",
                                                     ".flux.yaml"};
 
-// `parent` is empty until the path has a hidden name.
+// Adds the hidden manifests below `directory` to `found`. `parent` is the directory that contains
+// the first hidden name on the path, or empty if there is none yet.
 void FindHidden(const fs::path& directory, const std::string& parent, SearchFilter& filter,
                 std::vector<HiddenManifest>& found) {
   std::error_code error;
@@ -53,12 +54,13 @@ bool IsFluxVariableName(std::string_view name) {
              std::string_view::npos;
 }
 
-// The directory of a release; empty if it is not certain that Flux gets all files in it.
+// Returns the directory that a Flux Kustomization deploys. Returns an empty string unless Flux
+// certainly gets all files in that directory.
 std::string WholeDirectoryOf(const input::Document& release, GitOpsIndex& index) {
   const doc::Value spec = FieldAt(release.root, {"spec"});
   const doc::Value reference = FieldAt(spec, {"sourceRef"});
   const std::string_view path = spec.StringAt("path");
-  // Every repository has a root, so that path says nothing about the source.
+  // Every repository has a root, so the path `./` does not show that the source is this repository.
   if (reference.StringAt("kind") != "GitRepository" ||
       path.find_first_not_of("./") == std::string_view::npos)
     return {};

@@ -19,7 +19,8 @@
 namespace portcullis::project {
 namespace {
 
-// A kustomization lists only manifests. Elsewhere, documentation and data lie beside them.
+// Returns true if the file holds objects that would be deployed. A file that a kustomization lists
+// always does. Any other file is parsed, because documentation and data may lie beside manifests.
 bool IsDeployedFile(const std::string& path, Graph& graph) {
   if (graph.IsListed(path)) return true;
   if (!input::HasManifestExtension(path)) return false;
@@ -30,7 +31,8 @@ bool IsDeployedFile(const std::string& path, Graph& graph) {
   return false;
 }
 
-// The kustomization of the directory, with its patches and data.
+// Returns the paths of the directory's kustomization file, and of the patches and data that it
+// names.
 std::vector<std::string> FilesNamedIn(const std::string& directory, Graph& graph) {
   const Kustomization* kustomization = graph.KustomizationIn(directory);
   if (kustomization == nullptr) return {};
@@ -72,9 +74,10 @@ class MissedResources {
                   IsSelected is_selected)
       : resources_(resources), index_(index), found_(found), is_selected_(std::move(is_selected)) {}
 
-  // Whether deploying `path` with these effects does that.
+  // Returns true if deploying `path` with these effects gives a resource in a form that was not
+  // checked.
   bool AnyIn(const std::string& path, ReleaseEffects effects) {
-    // The first answer also ends cycles.
+    // The provisional answer, false, also stops the recursion if kustomizations form a cycle.
     const auto [answer, is_new] = answers_.try_emplace({path, effects}, false);
     if (is_new) answer->second = Search(path, effects);
     return answer->second;
@@ -104,7 +107,8 @@ class MissedResources {
                                [&](const std::string& entry) { return AnyIn(entry, effects); });
   }
 
-  // `path` is a file, or a kustomization that was built.
+  // Returns true if the deployed form of `path` may differ from what was checked. `path` is a file,
+  // or a kustomization that was built.
   bool IsAffected(const std::string& path, ReleaseEffects effects) {
     if (effects.changes_objects || (found_.IsReplaced(path) && !found_.IsAccountedFor(path)))
       return true;
@@ -126,7 +130,8 @@ class MissedResources {
   std::map<std::pair<std::string, ReleaseEffects>, bool> answers_;
 };
 
-// Nothing is deployed from an ignored directory, such as build output.
+// Returns the git repositories that contain the resources. Ignored paths, such as build output, are
+// skipped, because nothing is deployed from them.
 std::set<std::string> RepositoriesOf(const InputPaths& resources, RepositoryFiles& files) {
   std::set<std::string> repositories;
   for (const std::string& path : resources.paths()) {
@@ -174,7 +179,7 @@ class OutsideSearch {
       const bool is_template = index_.IsInChart(file.path);
       if (!is_template && !index_.HasErrors(file.path)) continue;
       const std::string text = input::ReadWhole(file).value_or("");
-      // No controller renders other templates.
+      // A template outside a chart is skipped, because neither Flux nor Argo CD renders it.
       if (is_template ? !MayHoldGitOps(file) : HasTemplateActions(text)) continue;
       const std::multiset<std::string_view> kinds = KindsInTemplate(text);
       if (!kinds.empty() && std::ranges::none_of(kinds, [](std::string_view kind) {
@@ -199,7 +204,7 @@ class OutsideSearch {
   struct Release {
     const GitOpsIndex::Object& object;
     std::vector<OutsideChange> changes;
-    ReleaseEffects inherited = {};  // from a parent that is patched
+    ReleaseEffects inherited = {};  // The effects that come from a patched parent release.
   };
 
   static std::string Reason(const Release& release) {
@@ -220,7 +225,8 @@ class OutsideSearch {
     });
   }
 
-  // Whatever it deploys from another revision may differ from the resources.
+  // Records a release as unchecked if it deploys the resources from another git revision, where
+  // they may differ from the working tree.
   void RecordRevision(const input::Document& release, std::vector<ReleaseSource> sources) {
     const std::vector<UncheckedReason> reasons = WhyOtherRevision(release, index_);
     if (reasons.empty()) return;
@@ -228,7 +234,8 @@ class OutsideSearch {
     if (AnyIn(missed_, sources)) found_.AddUncheckedRelease(release, InputUse::kResources, reasons);
   }
 
-  // A patch can give a release variables for the releases that it deploys.
+  // Marks the releases that a patched `parent` deploys as subject to variable substitution, because
+  // the patch may give the parent Flux variables.
   void PassOnChanges(const Release& parent) {
     if (parent.changes.empty()) return;
     std::set<std::string> parts;
@@ -246,11 +253,12 @@ class OutsideSearch {
     }
   }
 
-  // The releases among the inputs select the cluster that is checked for what they deploy.
+  // Returns true if a release among the inputs deploys `path`. By passing that release, the user
+  // has selected the cluster for which the path is checked.
   bool IsSelected(const std::string& path) {
     if (selected_) return selected_->contains(path);
     selected_.emplace();
-    // Lookup data and old objects are read, but not deployed.
+    // Releases that were read only as lookup data or old objects select nothing.
     std::set<std::string> outside;
     for (const Release& release : releases_) outside.insert(release.object.path);
     for (const GitOpsIndex::Object& object : index_.Releases()) {
@@ -268,7 +276,8 @@ class OutsideSearch {
   const std::string& repository_;
   GitOpsIndex& index_;
   FoundFiles& found_;
-  MissedResources changed_;  // whatever the releases among the inputs deploy
+  // Unlike `missed_`, this also counts paths that releases among the inputs deploy.
+  MissedResources changed_;
   MissedResources missed_;
   std::vector<Release> releases_;
   std::optional<std::set<std::string>> selected_;

@@ -17,11 +17,11 @@ namespace {
 
 using doc::Value;
 
-// Among the members of an overlay if a patch gives its release a `postBuild`.
+// This name is added to an overlay's `members` if a patch gives its release a `postBuild`.
 constexpr const char* kAddedVariables = "postBuild";
 constexpr const char* kTemplateProgram = "the program that fills in this template";
 
-// An object that has nothing but `value`, at a JSON pointer.
+// Returns an object that holds only `value`, at the JSON pointer `pointer`.
 Value NestedAt(std::string_view pointer, Value value, base::Arena& arena) {
   while (pointer.starts_with('/')) {
     const std::string_view step = pointer.substr(pointer.rfind('/') + 1);
@@ -37,7 +37,7 @@ Value NestedAt(std::string_view pointer, Value value, base::Arena& arena) {
   return value;
 }
 
-// What a patch adds to an object, in the form of merge patches.
+// Returns what a patch adds to an object, in the form of merge patches.
 std::vector<Value> AdditionsOf(const PatchFields& patch, base::Arena& arena) {
   constexpr std::string_view kNamespace = "/spec/targetNamespace";
   const Value& body = patch.body.root;
@@ -51,7 +51,7 @@ std::vector<Value> AdditionsOf(const PatchFields& patch, base::Arena& arena) {
   return additions;
 }
 
-// An error in the first field may go away when the second one changes.
+// In each pair, an error in the first field may go away when the second field changes.
 constexpr std::pair<std::string_view, std::string_view> kRelatedFields[] = {
     {"/volumeMounts/*/name/", "/volumes/"},
     {"/volumeMounts/*/name/", "/volumeClaimTemplates/"},
@@ -67,8 +67,8 @@ constexpr std::pair<std::string_view, std::string_view> kRelatedFields[] = {
     {"/spec/externalTrafficPolicy/", "/spec/type/"},
     {"/spec/loadBalancerSourceRanges/", "/spec/type/"}};
 
-// Fields are compared in the form `/spec/ports/*/port/`: a merge patch finds list items by key, so
-// their positions say nothing.
+// Returns the path in the form in which fields are compared, such as `/spec/ports/*/port/`. List
+// indexes become `*`, because a merge patch finds list items by key, not by position.
 std::string FieldPattern(const doc::Path& path) {
   std::string out = "/";
   for (const doc::PathStep& step : path) out += step.is_index() ? "*/" : step.key + "/";
@@ -80,7 +80,7 @@ std::string FieldPattern(std::string_view pointer) {
   while (!pointer.empty()) {
     std::string step(pointer.substr(1, pointer.find('/', 1) - 1));
     pointer.remove_prefix(step.size() + 1);
-    if (step == "$patch") break;  // it replaces or deletes the map that it stands in
+    if (step == "$patch") break;  // `$patch` replaces or deletes the whole map that contains it.
     const bool is_item = step == "-" || step.find('=') != std::string::npos ||
                          std::ranges::all_of(step, base::IsDigit);
     for (std::size_t at = step.find("~1"); at != std::string::npos; at = step.find("~1"))
@@ -93,7 +93,7 @@ std::string FieldPattern(std::string_view pointer) {
 bool PatchMayRepair(const PatchedField& patched, const std::string& field, bool is_missing,
                     const input::Document& object) {
   const std::string changed = FieldPattern(patched.pointer);
-  // These only say which object or item a merge patch is for.
+  // These fields only identify the object or list item that a merge patch applies to.
   if (changed == "/apiVersion/" || changed == "/kind/" ||
       (changed == "/metadata/name/" && patched.value.is_string() &&
        patched.value.as_string() == object.name()))
@@ -106,7 +106,8 @@ bool PatchMayRepair(const PatchedField& patched, const std::string& field, bool 
   });
 }
 
-// A merge patch finds the containers of a built-in kind by their names.
+// Returns true if the patch changes only containers other than the one with the invalid field. A
+// merge patch finds the containers of a built-in kind by their names.
 bool IsForOtherContainer(const PatchFields& patch, const PatchedField& patched,
                          const InvalidField& invalid, const input::Document& object) {
   const auto list = std::ranges::find_if(invalid.path, [](const doc::PathStep& step) {
@@ -138,7 +139,7 @@ bool AnyFieldMayRepair(const PatchFields& patch, const InvalidField& invalid,
 }
 
 bool HoldsFluxVariable(const InvalidField& invalid, const input::Document& object) {
-  // The server copies the name of a Namespace, and that of a Job, to labels.
+  // The API server copies the name of a Namespace or a Job into labels.
   const std::string field = FieldPattern(invalid.path);
   const bool is_copy = (object.kind == "Namespace" &&
                         field.starts_with("/metadata/labels/kubernetes.io/metadata.name/")) ||
@@ -151,14 +152,16 @@ bool HoldsFluxVariable(const InvalidField& invalid, const input::Document& objec
   return text.find("${") != std::string_view::npos;
 }
 
-// A name like `job.tmpl.yaml`, as for envsubst.
+// Returns true for a file name such as `job.tmpl.yaml`, which suggests a template for envsubst or a
+// similar program.
 bool IsNamedAsTemplate(std::string_view path) {
   const std::string_view name = path.substr(path.rfind('/') + 1);
   return std::ranges::any_of(std::array{".tmpl.", ".tpl.", ".template.", ".envsubst."},
                              [name](const char* part) { return name.find(part) != name.npos; });
 }
 
-// `members` are those of a kustomization, such as `namespace`.
+// Returns true if a Kustomize transformer may correct the invalid field. `members` are the
+// top-level keys that the kustomization sets, such as `namespace`.
 bool TransformerMayRepair(const std::set<std::string>& members, const std::string& field,
                           const InvalidField& invalid, const input::Document& object) {
   if (members.contains("namespace") &&
@@ -199,14 +202,14 @@ void Repairs::Load() {
     releases.emplace(release.path, release);
     AddRelease(release, Value::EmptyMap(), index_.options().render && release.is_input);
   }
-  // The list grows meanwhile.
+  // The loop uses an index, because AddPatchedReleases appends to `overlays_`.
   for (std::size_t next = 0; next != overlays_.size();)
     AddPatchedReleases(overlays_[next++], releases);
 }
 
 Repairs::Overlay& Repairs::Add(const std::string& file, const Kustomization& kustomization,
                                bool is_built) {
-  // `labels` reach selectors and templates only if they say so.
+  // An item of `labels` changes selectors and Pod templates only if it sets one of these options.
   const auto reaches_spec = [](const Value& item) {
     return !IsEmptyField(FieldAt(item, {"includeSelectors"})) ||
            !IsEmptyField(FieldAt(item, {"includeTemplates"}));
@@ -227,7 +230,7 @@ Repairs::Overlay& Repairs::Add(const std::string& file, const Kustomization& kus
   return overlay;
 }
 
-// `patch` is merged into the release's `spec`.
+// Adds the overlays that the release amounts to, after merging `patch` into its `spec`.
 void Repairs::AddRelease(const GitOpsIndex::Object& release, const Value& patch, bool is_built) {
   input::Document patched = release.document;
   const Value spec = MergeValues(FieldAt(patched.root, {"spec"}), patch, arena_);
@@ -245,7 +248,8 @@ void Repairs::AddRelease(const GitOpsIndex::Object& release, const Value& patch,
         .members.emplace(kAddedVariables);
 }
 
-// The releases of a built overlay are among the inputs as it left them, so it has no patches here.
+// Adds the releases that `overlay` patches, in their patched form. An overlay that the run builds
+// has no patches here, because its patched releases are already among the inputs.
 void Repairs::AddPatchedReleases(const Overlay& overlay,
                                  const std::multimap<std::string, GitOpsIndex::Object>& releases) {
   if (overlay.patches.empty() || releases.empty()) return;
@@ -276,7 +280,8 @@ std::string Repairs::Find(const input::Document& object, const InvalidField& fie
     return kTemplateProgram;
   if (values != values_.end() && (value == nullptr ? field.is_missing : IsEmptyField(*value)))
     return values->second;
-  // What a release or Helm has rendered is final, but a kustomization may be a base.
+  // The output of a release or of Helm is final. Only a kustomization's output may still be
+  // patched, because the kustomization may be a base.
   if (IsRendered(object.input) &&
       (object.input != input::RenderedName(input::RenderedSource(object.input), {}) ||
        !HasKustomization(path)))

@@ -18,7 +18,8 @@ namespace {
 
 constexpr std::string_view kPlaceholder = "__computed__";
 
-// The length of the action, variable or wildcard with which the text begins; 0 if there is none.
+// Returns the length of the `{{ }}` action, variable or wildcard at the start of the text, or 0 if
+// there is none.
 std::size_t ComputedLength(std::string_view text) {
   const auto through = [text](std::string_view end) {
     const std::size_t at = text.find(end);
@@ -35,7 +36,7 @@ std::size_t ComputedLength(std::string_view text) {
 
 std::string_view StandInFor(std::string_view action) {
   if (action == "${path.module}" || action == "${path.root}") return ".";
-  // These write values in place, and no name.
+  // `toYaml` and `toJson` insert values rather than a file name, so they get no placeholder.
   return Mentions(action, "toYaml") || Mentions(action, "toJson") ? "" : kPlaceholder;
 }
 
@@ -81,13 +82,13 @@ std::string WithPlaceholders(std::string_view text) {
 
 std::vector<input::Document> ReadWithPlaceholders(std::string_view text, base::Arena& arena) {
   input::InputFile file = input::TextInput("template", arena.CopyString(WithPlaceholders(text)));
-  file.may_repeat_keys = true;  // in the branches of a condition
+  file.may_repeat_keys = true;  // The branches of an `if` may set the same key.
   return ReadValues(file, arena);
 }
 
 std::string PatternOfName(std::string_view name) {
   std::string pattern = WithStars(ReplaceComputed(name));
-  // The other wildcards of a glob.
+  // The remaining glob wildcards, `?`, `[...]` and `{...}`, also become `*`.
   for (std::size_t at = pattern.find_first_of("?[{"); at != pattern.npos;
        at = pattern.find_first_of("?[{", at)) {
     const std::size_t end = pattern[at] == '?' ? at : pattern.find_first_of("]}", at);
@@ -99,7 +100,7 @@ std::string PatternOfName(std::string_view name) {
 std::set<std::string> ValuesFilesMatching(Graph& graph, const std::string& root,
                                           const std::string& directory, std::string pattern) {
   std::string start = directory;
-  // Going up from a computed directory may lead anywhere.
+  // A `../` after a wildcard may lead anywhere, so the search then starts at the root.
   if (const std::size_t up = pattern.rfind("../"); up != pattern.npos && up > pattern.find('*')) {
     pattern = "*" + pattern.substr(up + 3);
     start = root;

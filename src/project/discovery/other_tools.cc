@@ -14,11 +14,15 @@
 namespace portcullis::project {
 namespace {
 
-// Each field lists alternatives, separated by spaces.
+// Describes how to recognise the files of one deployment tool. Each field but `name` lists
+// alternatives, separated by spaces.
 struct OtherTool {
   std::string_view name;
-  std::string_view files;   // patterns for the name, or with a slash for the path
-  std::string_view keys;    // of which it needs one, from the root; lists have no step. Empty: none
+  // Patterns for the file name, or for the whole path if they contain a slash.
+  std::string_view files;
+  // Key paths from the root, without list indexes. The file must have one of them, unless this is
+  // empty.
+  std::string_view keys;
   std::string_view charts;  // the keys, blocks or functions that name a chart
 };
 
@@ -41,7 +45,7 @@ constexpr OtherTool kOtherTools[] = {
      "*.sh *.bash Makefile *.mk justfile Taskfile.y*ml .gitlab-ci.yml */.github/workflows/*", "",
      ""}};
 
-// With which those tools give a chart values.
+// The keys with which the tools above pass values to a chart.
 constexpr std::string_view kKeysOfValues =
     "values valuesFiles valueFiles values_files set set_list set_sensitive setValues "
     "setValueTemplates setFiles overrides patches flags";
@@ -78,7 +82,8 @@ bool HasKeys(const doc::Value& value, std::string_view keys) {
   return member != nullptr && (slash == keys.npos || HasKeys(*member, keys.substr(slash + 1)));
 }
 
-// A word, a string without its quotes, or a sign, of HCL, Starlark, Jsonnet, CUE or a template.
+// A token of HCL, Starlark, Jsonnet, CUE or a template: a word, a string without its quotes, or a
+// punctuation mark.
 struct SourceToken {
   std::string_view text;
   bool is_string = false;
@@ -109,7 +114,7 @@ std::vector<SourceToken> SourceTokensOf(std::string_view text) {
   return tokens;
 }
 
-// The texts with which a file names each of its charts.
+// Collects, for each chart that a tool's file installs, the strings that may name the chart.
 struct NamedCharts {
   void Add(const doc::Value& value, bool names_chart) {
     if (names_chart && value.is_string()) charts.back().push_back(value.as_string());
@@ -125,9 +130,10 @@ struct NamedCharts {
     }
   }
 
-  // `NAME: TEXT`, `NAME(...)` and `"NAME" "label" {...}`.
+  // Adds the charts that are named in the forms `NAME: TEXT`, `NAME(...)` and `"NAME" "label"
+  // {...}`.
   void Add(const std::vector<SourceToken>& tokens) {
-    int depth = 0;  // of brackets within a call or block that names a chart
+    int depth = 0;  // The bracket depth within a call or block that names a chart.
     for (std::size_t i = 0; i + 1 < tokens.size(); ++i) {
       const SourceToken& token = tokens[i];
       gives_values |= IsOneOf(token.text, kKeysOfValues) && tokens[i + 1].IsSign(":={");
@@ -150,10 +156,11 @@ struct NamedCharts {
   bool gives_values = false;
 };
 
-// A tool is run from the directory of its file, or from one above it. Unless `mark` is empty, the
-// path is that of a directory with this file.
+// Returns the absolute path that `name` refers to in `file`, or an empty string. A tool may be run
+// from its file's directory or from one above it, so each is tried. If `mark` is not empty, the
+// path must be a directory that contains a file of that name.
 std::string PathNamedIn(const std::string& file, std::string_view name, std::string_view mark) {
-  name.remove_prefix(name.rfind('}') + 1);  // a variable may stand before it
+  name.remove_prefix(name.rfind('}') + 1);  // A variable may precede the path.
   if (name.starts_with('/')) name.remove_prefix(1);
   for (std::filesystem::path at = file;
        !name.empty() && at.has_relative_path() && !Exists(at / ".git");) {
@@ -164,8 +171,8 @@ std::string PathNamedIn(const std::string& file, std::string_view name, std::str
   return {};
 }
 
-// The charts that a script names, if it has a Helm command that installs with values. Variables
-// hide which of them that command is for.
+// Returns all charts that a script names, if it has a Helm command that installs with values. Shell
+// variables hide which chart that command is for.
 std::set<std::string> ChartsOfScript(const std::string& file, std::string text) {
   std::erase_if(text, [](char c) { return c == '"' || c == '\''; });
   if (!Mentions(text, "helm") && !Mentions(text, "HELM")) return {};
@@ -186,7 +193,8 @@ std::set<std::string> ChartsOfScript(const std::string& file, std::string text) 
                     });
   }
   std::set<std::string> charts;
-  std::set<std::pair<std::string_view, bool>> tried;  // each takes several system calls
+  // Each word is tried once, because a try takes several system calls.
+  std::set<std::pair<std::string_view, bool>> tried;
   for (std::size_t i = 1; gives_values && i + 1 < words.size(); ++i) {
     const auto word =
         words[i].substr(words[i - 1] == "$" ? std::min(words[i].find('/'), words[i].size()) : 0);
@@ -225,7 +233,7 @@ std::set<std::string> FilesNamedIn(const std::string& file, std::string_view tex
   return files;
 }
 
-// The items of all lists of values files.
+// Adds to `patterns` the items of every list of values files in `value`.
 void AddListedNames(const doc::Value& value, bool is_listed, std::set<std::string>& patterns) {
   if (value.is_list()) {
     for (const doc::Value& item : value.as_list()) {
@@ -238,9 +246,10 @@ void AddListedNames(const doc::Value& value, bool is_listed, std::set<std::strin
   }
 }
 
-// Words that end like a YAML file, and what Terraform's `values` or a template's `readFile` reads.
+// Adds to `patterns` the words with a YAML, JSON or template extension, and the files that
+// Terraform's `values` or a template's `readFile` reads.
 void AddNamesInTokens(const std::vector<SourceToken>& tokens, std::set<std::string>& patterns) {
-  int depth = 0;  // of brackets after `values =`
+  int depth = 0;  // The bracket depth after `values =`.
   bool follows_values = false;
   for (std::size_t i = 1; i < tokens.size(); ++i) {
     const SourceToken& token = tokens[i];
@@ -261,7 +270,7 @@ void AddNamesInTokens(const std::vector<SourceToken>& tokens, std::set<std::stri
   }
 }
 
-// The plain names and the patterns of the values files in a text.
+// Returns the names of the values files in a text. A templated name is returned as a pattern.
 std::set<std::string> NamesOfValuesIn(const std::string& file, std::string_view text) {
   std::set<std::string> patterns;
   const std::string plain = WithPlaceholders(text);
@@ -280,8 +289,9 @@ std::set<std::string> NamesOfValuesIn(const std::string& file, std::string_view 
   return patterns;
 }
 
-// A tool is run from the directory of its file, or from one above it. A name that is computed as a
-// whole may lead anywhere in the repository.
+// Returns the values files that match `pattern` in the tool's `file`. The search starts in the
+// file's directory and moves up, because the tool may be run from there. The pattern `*` may match
+// anywhere in the repository.
 std::set<std::string> FilesMeantBy(Graph& graph, const std::string& file,
                                    const std::string& pattern) {
   std::filesystem::path at = std::filesystem::path(file).parent_path();
@@ -296,7 +306,8 @@ std::set<std::string> FilesMeantBy(Graph& graph, const std::string& file,
   }
 }
 
-// A template may be no YAML even with placeholders, so any item of its lists may be a values file.
+// Returns the names that the file lists as values files. A template may not parse as YAML even with
+// placeholders, so every list item in a template is returned.
 std::set<std::string> ListedNamesIn(const std::string& file, std::string_view text) {
   std::set<std::string> names;
   base::Arena arena;
@@ -344,7 +355,7 @@ ToolFile ReadToolFile(const std::string& file, std::string_view text) {
   const auto* tool = std::ranges::find_if(
       kOtherTools, [&](const OtherTool& one) { return IsFileOf(one, file, text); });
   if (tool == std::end(kOtherTools) || HoldsNothing(text)) return out;
-  // An object may have any file name.
+  // A Kubernetes manifest may happen to have the name of a tool's file.
   if (tool->keys.empty() && input::HasManifestExtension(file) && tool->name != "Garden" &&
       KindOfFile(file, text).role != FileKind::Role::kOther)
     return out;

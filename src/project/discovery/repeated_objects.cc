@@ -34,11 +34,12 @@ base::Error RepeatError(const std::string& name, const base::SourceSpan& first,
   return error;
 }
 
-// Collects the objects that Kustomize would take in unchanged, up to the first mistake.
+// Collects the objects that Kustomize would include unchanged, and stops at the first mistake.
 class RepeatSearch {
  public:
   struct Objects {
-    std::map<std::string, std::pair<std::string, base::SourceSpan>> places;  // with kind and name
+    // Maps an object's ID to its kind and name, and to its location.
+    std::map<std::string, std::pair<std::string, base::SourceSpan>> places;
     std::optional<base::Error> mistake;
 
     void Add(const std::string& id, const std::string& name, const base::SourceSpan& span) {
@@ -50,14 +51,16 @@ class RepeatSearch {
   RepeatSearch(Graph& graph, RepositoryFiles& files, bool is_flux)
       : graph_(graph), files_(files), is_flux_(is_flux) {}
 
-  // The patterns of a `.sourceignore` are not read, so it may leave out any file.
+  // Returns true if the directory's objects can be compared as they are written. With Flux, a
+  // directory with a `.sourceignore` is skipped: its patterns are not read here, and may exclude
+  // any file.
   bool LooksInto(const std::string& directory) const {
     return !graph_.HasPatches(directory) &&
            (is_flux_ ? !Exists(directory + "/.sourceignore") : graph_.IsBuildable(directory));
   }
 
   const Objects& Read(const std::string& directory) {
-    // The empty first answer also ends cycles.
+    // The provisional empty entry also stops the recursion if bases form a cycle.
     const auto [known, is_new] = read_.try_emplace(directory);
     if (!is_new) return known->second;
     Objects found;
@@ -67,7 +70,7 @@ class RepeatSearch {
         AddFile(entry, /*is_listed=*/HasKustomization(directory), found);
       } else if (const std::string base = AbsolutePath(entry); LooksInto(base)) {
         const Objects& inner = Read(base);
-        // A base that is among the inputs tells its own mistake.
+        // A mistake in a base that is among the inputs is reported for that base alone.
         if (inner.mistake && !is_flux_ && files_.inputs().Contains(base)) continue;
         found.mistake = inner.mistake;
         for (const auto& [id, place] : inner.places) found.Add(id, place.first, place.second);
@@ -99,7 +102,8 @@ class RepeatSearch {
   std::map<std::string, Objects> read_;
 };
 
-// A hook may stand in for an object of its name, and Helm skips what exists already of `crds/`.
+// Returns true if a chart may define this object twice. A hook may share its name with another
+// object, and Helm skips a CRD in `crds/` that already exists.
 bool MayRepeatInChart(const input::Document& object) {
   const doc::Value annotations = FieldAt(object.root, {"metadata", "annotations"});
   return object.name().empty() || !annotations.StringAt("helm.sh/hook").empty() ||

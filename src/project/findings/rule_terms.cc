@@ -17,7 +17,8 @@ namespace {
 
 using doc::Value;
 
-// Fields that built-in checks read although the rule does not name them.
+// The fields that the built-in image and Pod Security checks read, although a rule does not name
+// them.
 constexpr std::string_view kImageFields = " containers initContainers ephemeralContainers image ";
 constexpr std::string_view kPodSecurityFields =
     " containers initContainers ephemeralContainers securityContext capabilities add drop "
@@ -89,7 +90,8 @@ void RuleTerms::Collect(const Value& value) {
   }
 }
 
-// A string may be a pattern with alternatives, or an expression with literals in it.
+// Collects the constants in a string of the rule. The string may be a pattern with alternatives, or
+// an expression that contains literals.
 void RuleTerms::AddText(std::string_view text) {
   text_.append(text).append(" ");
   if (text.find_first_of("({'\"") == std::string_view::npos) {
@@ -115,7 +117,7 @@ void RuleTerms::AddConstant(std::string_view text) {
   std::string sample(go::TrimSpace(text));
   if (sample.empty()) return;
   std::ranges::replace_if(sample, [](char c) { return c == '*' || c == '?'; }, 'x');
-  // A prefix or suffix becomes a whole name.
+  // A constant that looks like a prefix or suffix is also completed to a whole name.
   if (!IsWordCharacter(sample.back())) AddCandidate(doc::MakeString(arena_, sample + "x:1"));
   if (!IsWordCharacter(sample.front())) AddCandidate(doc::MakeString(arena_, "x" + sample));
   AddCandidate(doc::MakeString(arena_, sample));

@@ -20,8 +20,8 @@ namespace {
 using doc::Value;
 using CheckState = CheckResult::State;
 
-constexpr std::size_t kMaxEvaluations = 4000;  // for one check on one object
-constexpr std::size_t kMaxChildren = 300;      // of a node that is narrowed down
+constexpr std::size_t kMaxEvaluations = 4000;  // The limit for one rule on one object.
+constexpr std::size_t kMaxChildren = 300;      // Narrow does not search a larger map or list.
 
 bool IsContainer(const Value& value) { return value.is_map() || value.is_list(); }
 
@@ -34,7 +34,8 @@ doc::Path InnermostItem(doc::Path path) {
   return path;
 }
 
-// The mentioned fields as text that does not depend on the order of keys and items.
+// Returns the fields of `node` that the rule mentions, as text that does not depend on the order of
+// keys and list items.
 std::string MentionedFields(const Value& node, const RuleTerms& terms) {
   if (!IsContainer(node)) return json::ToString(node);
   std::vector<std::string> parts;
@@ -43,7 +44,7 @@ std::string MentionedFields(const Value& node, const RuleTerms& terms) {
   } else {
     for (const auto& [key, value] : node.as_map()) {
       const std::string name(key.as_string());
-      // Autogen moves a rule below these fields.
+      // These fields are always included, because autogen moves a rule for Pods below them.
       const bool is_frame = name == "spec" || name == "template" || name == "jobTemplate";
       if (is_frame || terms.Mentions(name))
         parts.push_back(name + ":" + MentionedFields(value, terms));
@@ -121,7 +122,7 @@ const std::vector<Violation>& ViolationSearch::Run(CheckResult first) {
     }
     if (!rest_.Remove(current_.path)) break;
     const std::string removed = std::exchange(current_, Evaluate(rest_.root())).path;
-    // A complaint about an outermost list itself comes from the removal.
+    // If the rule now reports the outermost list itself, removing the item has caused that failure.
     if (current_.is_finding() && current_.path.find('[') == std::string::npos &&
         IsFieldAtOrBelow(removed, current_.path)) {
       AddDetail(path, Digest(rest_.root()));
@@ -135,9 +136,9 @@ const std::vector<Violation>& ViolationSearch::Run(CheckResult first) {
   return violations_;
 }
 
-// Removing a field can look like a repair, because CEL drops the error while another item fails.
-// The search then ends with that error, and has blamed later fields for it. So it is repeated with
-// care.
+// Removing a field can look like a repair, because CEL drops the resulting error while another item
+// fails. The search then ends with that error, and has blamed later fields for it. In that case the
+// search is repeated, and a removal counts as a repair only if the rule then passes.
 std::vector<Obstacle> ViolationSearch::Obstacles() const {
   if (current_.state != CheckState::kError) return obstacles_;
   ViolationSearch careful(object_, terms_, check_);
@@ -146,8 +147,9 @@ std::vector<Obstacle> ViolationSearch::Obstacles() const {
   return std::ranges::includes(reported_, careful.reported_) ? careful.obstacles_ : obstacles_;
 }
 
-// A rule may accept a setting on the Pod or on every container, and report the Pod's. Repairing
-// that covers all containers, so those that lack the setting are recorded first.
+// Records the containers that lack the setting at `path`. A rule may accept a setting on the Pod or
+// on every container, and report only the Pod's field. Repairing that field would hide the
+// containers, so they are recorded first.
 void ViolationSearch::AddDependentItems(const doc::Path& path) {
   doc::Path parent = path;
   const Value* holder = nullptr;
@@ -173,7 +175,8 @@ void ViolationSearch::AddDependentItems(const doc::Path& path) {
   }
 }
 
-// Changes the field until the rule passes or reports another one.
+// Tries changes to the field until the rule passes or reports another field. Returns that result,
+// or nullopt if no change helps.
 std::optional<CheckResult> ViolationSearch::Repair(const doc::Path& path, bool& was_skipped) {
   std::optional<CheckResult> next;
   const auto helps = [&](const base::Result<Value>& changed) {
@@ -188,7 +191,8 @@ std::optional<CheckResult> ViolationSearch::Repair(const doc::Path& path, bool& 
       if (IsFieldAtOrBelow(current_.path, result.path) && result.state == CheckState::kError)
         return false;
       if (reported_.contains(rest_.Original(result.path))) return false;
-      // An empty map may lack fields, but a complaint about a made-up item means a wrong guess.
+      // The rule may report a missing field of an empty map. But if it reports the list item that
+      // was just made up, the guess was wrong.
       if (result.path.starts_with(current_.path + "[0]")) return false;
     }
     rest_.Replace(*changed);
@@ -206,7 +210,7 @@ std::optional<CheckResult> ViolationSearch::Repair(const doc::Path& path, bool& 
   for (const Value& candidate : terms_.candidates()) {
     if ((is_missing || old->tag() == candidate.tag()) && set(candidate)) return next;
   }
-  // The API server drops empty maps and lists.
+  // The API server drops empty maps and lists, so non-empty ones are tried too.
   const Value named = doc::WithEntry(arena_, Value::EmptyMap(), "name", Value::String("1"));
   if (is_missing && (set(named) || set(doc::MakeList(arena_, {&named, 1})))) return next;
   if (!is_missing && !old->is_list()) return std::nullopt;
@@ -216,7 +220,8 @@ std::optional<CheckResult> ViolationSearch::Repair(const doc::Path& path, bool& 
   return std::nullopt;
 }
 
-// The node with the chosen children, and with the fields that identify it.
+// Returns a copy of the node with only the children that `keep` selects, and the fields that
+// identify the node.
 Value ViolationSearch::Subset(const Value& node, const std::vector<bool>& keep) {
   doc::ListBuilder items;
   doc::MapBuilder entries;
@@ -231,7 +236,7 @@ Value ViolationSearch::Subset(const Value& node, const std::vector<bool>& keep) 
     } else if (key.as_string() == "metadata" && value.is_map()) {
       entries.Set(key, Subset(value, std::vector<bool>(value.size())));
     } else if (key.as_string() == "containers") {
-      entries.Set(key, Value::List({}));  // rules take this field for granted
+      entries.Set(key, Value::List({}));  // Rules assume that this field exists.
     }
   }
   return node.is_list() ? items.Build(arena_) : entries.Build(arena_);
@@ -242,7 +247,7 @@ void ViolationSearch::NarrowScalar(const Value& object, const doc::Path& at,
   const Value node = doc::ValueAt(object, at);
   const auto cures = [&](const base::Result<Value>& changed) {
     const CheckResult result = Evaluate(changed.value_or(object));
-    // Trading the failure for another one at this field is no cure.
+    // A change that only causes another failure at this field does not count.
     return result != current_ && result.state != CheckState::kError &&
            !IsFieldAtOrBelow(result.path, doc::RenderPath(at));
   };
@@ -251,7 +256,8 @@ void ViolationSearch::NarrowScalar(const Value& object, const doc::Path& at,
       std::ranges::any_of(terms_.candidates(), [&](const Value& candidate) {
         return candidate.tag() == node.tag() && cures(doc::SetAt(arena_, object, at, candidate));
       });
-  // Otherwise the rule only needs the field to exist, and its value is unverified.
+  // If the value is not the cause, the rule only needs the field to exist. The value is then
+  // unverified, so it goes into the digest.
   AddDetail(shown, is_cause ? "" : Digest(node));
 }
 
@@ -280,10 +286,11 @@ void ViolationSearch::Narrow(const Value& object, const doc::Path& at, const doc
   const std::vector<bool> none(node.size());
   if (evaluations_ > kMaxEvaluations || node.size() > kMaxChildren ||
       Evaluate(with(none)) == current_) {
-    AddDetail(shown, Digest(node));  // something is missing, which leaving out cannot locate
+    // The cause cannot be located: a limit is reached, or the rule fails even without any child.
+    AddDetail(shown, Digest(node));
     return;
   }
-  // Children that cause the failure on their own.
+  // First find the children that cause the failure on their own.
   std::vector<bool> others(node.size(), true);
   for (std::size_t i = 0; i < node.size(); ++i) {
     std::vector<bool> only = none;
@@ -292,7 +299,7 @@ void ViolationSearch::Narrow(const Value& object, const doc::Path& at, const doc
     others[i] = false;
     descend(only, i);
   }
-  // Children that cause it together.
+  // Then find the children that cause the failure only in combination.
   const CheckResult remaining = Evaluate(with(others));
   const bool is_masked =
       remaining.state == CheckState::kError ||

@@ -48,9 +48,10 @@ base::Result<PathSet> SkippedEntriesOf(const std::string& tree,
   return names;
 }
 
-// Returns the relative paths in the index of the empty `tree` that the repository's sparse patterns
-// leave out. Today's index lacks those that the branch has deleted. If Git cannot apply the
-// patterns, the result is empty, and those files are only written needlessly.
+// Returns the relative paths in the index of the empty `tree` that the repository's sparse-checkout
+// patterns leave out. The current index is not enough, because it lacks the files that the branch
+// has deleted. If Git cannot apply the patterns, the result is empty, which only causes needless
+// writes.
 PathSet EntriesOutsideSparsePatterns(const std::string& repository,
                                      const std::string& git_directory, const std::string& tree) {
   const std::string patterns = git_directory + "/info/sparse-checkout";
@@ -72,8 +73,9 @@ PathSet EntriesOutsideSparsePatterns(const std::string& repository,
   return is_applied ? SkippedEntriesOf(tree, environment).value_or({}) : PathSet();
 }
 
-// Writes the files of the tree's index, except the `omitted` ones. `index` is the variable that
-// selects that index. Git runs in the repository, where its filters find their keys.
+// Writes the files of the tree's index, except the `omitted` ones. `index` is the environment
+// variable that selects that index. Git runs in the repository, so that its filters find their
+// encryption keys.
 base::Result<void> WriteEntries(const std::string& repository, const std::string& tree,
                                 const std::string& index, const PathSet& omitted) {
   constexpr std::size_t kMostArgumentBytes = std::size_t{64} << 10;
@@ -128,7 +130,8 @@ void SharePath(const std::string& path, const std::string& prefix, const PathSet
   if (Exists(target)) return;
   shared.push_back(path);
   fs::create_directories(target.parent_path(), error);
-  // Kustomize refuses a link that leaves the kustomization, as one to an ignored .env file would.
+  // Small files are copied, because Kustomize refuses a link that leaves the kustomization, such as
+  // a link to an ignored .env file.
   if (IsLink(path) || (!IsAtOrBelow(prefix, path) && IsCheapToCopy(path))) {
     fs::copy(path, target, fs::copy_options::recursive | fs::copy_options::copy_symlinks, error);
     if (!error) return;
@@ -155,7 +158,8 @@ base::Result<void> Checkout::Open(const std::string& revision, const std::string
   PC_ASSIGN(commit_, CommitOf(revision, repository_));
   revision_ = revision;
   PC_ASSIGN(prefix_, directory_.Path());
-  // The temporary directory may lie among the inputs, and a search skips hidden names.
+  // The name is hidden so that the search for manifests skips it, in case the temporary directory
+  // lies among the inputs.
   prefix_ += "/.revision";
   PC_TRY(Export(repository_, commit_));
   LinkSurroundings(repository_, "/", prefix_);
@@ -193,13 +197,14 @@ base::Result<void> Checkout::CompleteLinksAndSubmodules(const std::string& repos
         missing_submodules_.push_back(path);
       }
     } else if (entry.starts_with(kSubmoduleMode)) {
-      // One that is not checked out is empty on both sides, which is right only if it is unchanged.
+      // A submodule that is not checked out is empty in both the working tree and the checkout.
+      // That is correct only if its commit has not changed.
       PC_ASSIGN(const std::string today,
                 RunGit(repository, {"ls-files", "--stage", "-z", "--",
                                     ":(literal)" + path.substr(repository.size() + 1)}));
       if (!today.starts_with(entry)) missing_submodules_.push_back(path);
     } else if (entry.starts_with(kLinkMode)) {
-      // An absolute link would lead back to the working tree.
+      // An absolute link into the working tree is redirected to the checkout.
       std::error_code error;
       const std::string target = fs::read_symlink(prefix_ + path, error);
       if (IsAtOrBelow(target, repository_) && fs::remove(prefix_ + path, error))
@@ -228,10 +233,12 @@ base::Result<void> Checkout::ShareUnversionedFiles(const std::string& repository
                                       "--exclude-standard", "--directory"}));
   paths.insert(ignored.begin(), ignored.end());
   std::vector<std::string> shared;
-  // Git also lists a directory that is not ignored if all its files are. Those must come first.
+  // The order is reversed so that files come before their directory. Git also lists a directory
+  // that is not ignored itself if all its files are.
   for (auto path = paths.rbegin(); path != paths.rend(); ++path)
     SharePath(JoinPath(*path, {}), prefix_, withheld, shared);
-  // A search must skip these files on both sides, even if the revision does not ignore them yet.
+  // The search for manifests must skip these files in both the working tree and the checkout, even
+  // if the revision does not ignore them yet.
   RepositoryFiles files{SearchOptions()};
   std::string rules;
   for (const std::string& path : shared) {

@@ -44,7 +44,7 @@ class Checkout {
   const std::vector<std::string>& missing_submodules() const { return missing_submodules_; }
 
  private:
-  // In these, `repository` is the working tree or one of its submodules.
+  // In these functions, `repository` is the working tree or one of its submodules.
   base::Result<void> Export(const std::string& repository, const std::string& commit);
   base::Result<void> CompleteLinksAndSubmodules(const std::string& repository);
   base::Result<void> ShareUnversionedFiles(const std::string& repository,

@@ -16,7 +16,8 @@
 namespace portcullis::project {
 namespace {
 
-// Where the repository ends: at `//`, after `.git`, or after host/owner/name.
+// Returns the position in the URL where the repository's address ends: at `//`, after `.git`, or
+// after host/owner/name.
 std::size_t RepositoryEnd(const std::string& url) {
   const std::size_t host = url.find("://") + 3;
   if (const std::size_t mark = url.find("//", host); mark != std::string::npos) return mark;

@@ -20,7 +20,7 @@ namespace {
 
 using doc::Value;
 
-// One map of parameters for each Application.
+// The result of a generator: one map of parameters for each Application.
 using Generated = base::Result<std::vector<Value>>;
 
 constexpr std::size_t kMostApplications = 10'000;
@@ -29,13 +29,15 @@ base::Error NotExpanded(std::string reason) {
   return {base::ErrorCode::kUnsupported, std::move(reason)};
 }
 
-// Argo CD's own tools write out the empty `template` of a generator.
+// Returns true if the value holds anything other than empty fields. Argo CD's own tools write out a
+// generator's `template` even if it is empty.
 bool HasAnyValue(const Value& value) {
   if (!value.is_map()) return !IsEmptyField(value);
   return std::ranges::any_of(value.as_map(), HasAnyValue, &doc::MapEntry::value);
 }
 
-// A field that is not among the `known` ones may change what is generated.
+// Fails if the map sets a field that is not among the `known` ones, because such a field may change
+// what is generated.
 base::Result<void> RequireOnly(const Value& map, std::string_view known, const std::string& owner) {
   if (!map.is_map()) return NotExpanded(owner + " is not a map");
   const std::vector<std::string_view> names = Split(known, ' ');
@@ -47,7 +49,7 @@ base::Result<void> RequireOnly(const Value& map, std::string_view known, const s
   return {};
 }
 
-// What Argo CD calls a normalized name: one that is valid in DNS.
+// Returns the name as Argo CD normalizes it, so that it is a valid DNS name.
 std::string NormalizedName(std::string_view name) {
   constexpr std::size_t kLongest = 253;
   std::string out = go::ToLower(name.substr(0, kLongest));
@@ -59,7 +61,8 @@ std::string NormalizedName(std::string_view name) {
   return out.erase(0, out.find_first_not_of("-."));
 }
 
-// In the path of a file, `*` also matches slashes and `**/` also matches nothing.
+// Returns true if a git generator's pattern matches the path. For a file, `*` also matches slashes,
+// and `**/` may match nothing.
 bool MatchesGitPath(std::string pattern, const std::string& path, bool is_file) {
   if (::fnmatch(pattern.c_str(), path.c_str(), is_file ? 0 : FNM_PATHNAME) == 0) return true;
   const std::size_t any_depth = pattern.find("**/");
@@ -100,7 +103,8 @@ class SetExpander {
     return FillParameters(value, {parameters, is_go_template_}, arena_);
   }
 
-  // The labels and annotations of an Application do not reach what it deploys.
+  // Returns the Application for one set of parameters. The template's labels and annotations are
+  // left out, because they do not affect what is deployed.
   base::Result<input::Document> ApplicationFor(const Value& parameters) {
     PC_ASSIGN(const Value name, Fill(FieldAt(spec_, {"template", "metadata", "name"}), parameters));
     PC_ASSIGN(const Value spec, Fill(FieldAt(spec_, {"template", "spec"}), parameters));
@@ -140,7 +144,8 @@ class SetExpander {
     return generated;
   }
 
-  // The second generator may use the parameters of the first, and those of the first win.
+  // Combines the two generators of a matrix. The second may use the parameters of the first. If
+  // both set a parameter, the first generator's value wins.
   Generated Matrix(const Value& matrix) {
     PC_TRY(RequireOnly(matrix, "generators", "its matrix generator"));
     const auto parts = doc::Items(matrix, "generators");
@@ -167,7 +172,7 @@ class SetExpander {
     if (!revision.empty() && !index_.WorkingTreeOf(set_).StandsFor(revision))
       return NotExpanded("its git generator reads the revision " + revision);
     const bool reads_files = doc::Items(git, "directories").empty();
-    // What these match depends on a setting of Argo CD.
+    // What a path with braces matches depends on a setting of Argo CD.
     const auto has_braces = [](const Value& item) {
       return item.StringAt("path").find('{') != std::string_view::npos;
     };
@@ -175,7 +180,7 @@ class SetExpander {
       return NotExpanded("its git generator has a path with braces");
     const std::set<std::string> paths =
         MatchingPaths(root, doc::Items(git, reads_files ? "files" : "directories"), reads_files);
-    // Without git, the root is only a guess.
+    // Outside a git repository the root is only a guess, so an empty result is not trusted.
     if (paths.empty() && RepositoryOf(root).empty())
       return NotExpanded("its git generator matches nothing here");
     std::vector<Value> generated;
@@ -196,7 +201,8 @@ class SetExpander {
     return generated;
   }
 
-  // The files or directories that an item selects and none excludes, relative to `root`.
+  // Returns the files or directories that one of `items` selects and none excludes, relative to
+  // `root`.
   std::set<std::string> MatchingPaths(const std::string& root, std::span<const Value> items,
                                       bool are_files) {
     std::set<std::string> selected;
@@ -221,8 +227,8 @@ class SetExpander {
     return selected;
   }
 
-  // `directory` is empty or ends with a slash. Argo CD skips hidden directories, but not such
-  // files.
+  // Adds the matching paths below `directory`, which is empty or ends with a slash. Argo CD skips
+  // hidden names when it looks for directories, but not when it looks for files.
   void AddMatches(const std::string& root, const std::string& directory, const std::string& pattern,
                   bool are_files, std::set<std::string>& found) {
     std::error_code error;
@@ -239,7 +245,7 @@ class SetExpander {
     }
   }
 
-  // A file holds the parameters of one Application, or a list of those.
+  // Returns the parameters in a file, which holds a map for one Application or a list of such maps.
   Generated MapsInFile(const std::string& root, const std::string& path) {
     const auto parsed = yaml::Parse(arena_.CopyString(FileText(root + "/" + path)), arena_);
     if (parsed.ok() && parsed->is_null()) return std::vector{Value::EmptyMap()};

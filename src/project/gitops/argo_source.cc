@@ -22,13 +22,14 @@ namespace {
 
 using doc::Value;
 
-// Argo CD drops options that hold only zero values.
+// Returns true if any option is set. Argo CD ignores options that hold only zero values.
 bool HasOptions(const Value& options) {
   if (!options.is_map()) return !IsEmptyField(options);
   return std::ranges::any_of(options.as_map(), HasOptions, &doc::MapEntry::value);
 }
 
-// `*` also matches slashes, and `{a,b}` is either. `budget` bounds the number of alternatives.
+// Returns true if an `include` or `exclude` pattern matches the path. `*` also matches slashes, and
+// `{a,b}` matches a or b. `budget` limits the number of alternatives that are tried.
 bool MatchesArgoPattern(const std::string& pattern, const std::string& path, int& budget) {
   const std::size_t close = pattern.find('}');
   const std::size_t open = close == std::string::npos ? close : pattern.rfind('{', close);
@@ -81,7 +82,8 @@ class ArgoVariables {
     return doc::SetAt(arena_, source, doc::Path{tool, field}, edited).value_or(source);
   }
 
-  // As Go's os.Expand: a name without a value becomes empty.
+  // Substitutes the variables in a string as Go's os.Expand does: an unknown variable becomes
+  // empty.
   Value Expand(const Value& value) {
     if (!value.is_string()) return value;
     std::string out;
@@ -103,7 +105,8 @@ class ArgoVariables {
   bool uses_revision() const { return uses_revision_; }
 
  private:
-  using Name = std::pair<std::string_view, std::size_t>;  // and its length with any braces
+  // A variable's name, and its length in the text including any braces.
+  using Name = std::pair<std::string_view, std::size_t>;
 
   static Name NameAt(std::string_view text) {
     if (text.starts_with('{')) {
@@ -162,7 +165,8 @@ std::optional<Value> WithArgoVariables(const Value& application, const Value& so
   });
   const auto sources = doc::Items(FieldAt(application, {"spec"}), "sources");
   out = variables.Edit(out, "helm", "valueFiles", [&](const Value& file) {
-    // `$values/` names another source, and must survive as an escaped dollar sign does.
+    // A prefix such as `$values/` names another source, so its dollar sign is escaped to keep it
+    // from being substituted.
     const auto is_named = [&](const Value& other) {
       return file.as_string().starts_with("$" + std::string(other.StringAt("ref")) + "/");
     };

@@ -22,7 +22,7 @@ namespace {
 
 constexpr std::string_view kSkipSchema = "--skip-schema-validation";
 
-// Makes the names of files in a remote chart absolute.
+// Turns the names of values files inside a downloaded chart into absolute paths.
 base::Result<void> LocateValuesFiles(const ReleasePlan::Chart& chart,
                                      std::vector<std::string>& files) {
   for (std::string& file : std::exchange(files, {})) {
@@ -52,7 +52,7 @@ base::Result<std::string> MergeValuesFiles(const std::vector<std::string>& files
   return json::ToString(merged);
 }
 
-// Without the separators, and without documents that hold nothing.
+// Returns the YAML documents in the text, without the `---` separators and without empty documents.
 std::vector<std::string_view> DocumentsIn(std::string_view text) {
   std::vector<std::string_view> documents;
   yaml::Splitter splitter(text);
@@ -60,7 +60,7 @@ std::vector<std::string_view> DocumentsIn(std::string_view text) {
     const std::string_view document = chunk.text.substr(0, chunk.text.find_last_not_of(" \n") + 1);
     if (!HoldsNothing(document)) documents.push_back(document);
   }
-  // Whoever reads the text reports what is wrong with the rest.
+  // Text that cannot be split is kept, so that the code that parses it later reports the error.
   if (!HoldsNothing(splitter.rest())) documents.push_back(splitter.rest());
   return documents;
 }
@@ -73,7 +73,7 @@ std::vector<std::string_view> DocumentsIn(const std::vector<RenderedText>& texts
   return documents;
 }
 
-// The documents of `texts` that `known` lacks.
+// Returns the documents of `texts` that are not in `known`.
 std::vector<RenderedText> NewDocuments(const std::vector<RenderedText>& texts,
                                        const std::vector<RenderedText>& known) {
   const std::vector<std::string_view> documents = DocumentsIn(known);
@@ -101,7 +101,8 @@ bool IsOnlyTestHook(std::string_view document, bool is_argo) {
   });
 }
 
-// Helm's --skip-tests would also remove a test that is deployed because it is another hook too.
+// Removes the documents that are only Helm test hooks. Helm's --skip-tests is not used, because it
+// would also remove a test that is deployed as another hook.
 void RemoveTests(std::vector<RenderedText>& texts, bool is_argo) {
   for (RenderedText& text : texts) {
     std::vector<std::string_view> documents = DocumentsIn(text.text);
@@ -114,7 +115,7 @@ void RemoveTests(std::vector<RenderedText>& texts, bool is_argo) {
   std::erase_if(texts, [](const RenderedText& text) { return text.text.empty(); });
 }
 
-// A chart with all its dependencies in `directory`.
+// Renders a chart whose dependencies are all present in `directory`.
 class PreparedChart {
  public:
   PreparedChart(const ReleasePlan::Chart& chart, std::string directory, const std::string& shown,
@@ -157,7 +158,9 @@ class PreparedChart {
   }
 
  private:
-  // An installation by Helm sees only the cluster's APIs. Argo CD runs `helm template`, as we do.
+  // Returns the edits that make the chart behave as when it is deployed. A Helm installation sees
+  // only the APIs that the cluster serves, so the others are hidden. Argo CD needs no such edit,
+  // because it runs `helm template` as Portcullis does.
   ChartEdits Edits() const {
     ChartEdits edits{{}, chart_.build_metadata};
     if (!chart_.is_upgraded) return edits;
@@ -172,7 +175,8 @@ class PreparedChart {
     return SplitBySource(text, shown_);
   }
 
-  // After Helm has failed: whether only a schema that refers to URLs can be the cause.
+  // Returns true if Helm's failure must come from a values schema that refers to URLs, because the
+  // chart renders without schema validation.
   bool FailsOnRemoteSchema(HelmOptions options) const {
     if (features_.remote_schemas.empty() || std::ranges::count(options.flags, kSkipSchema) != 0)
       return false;
@@ -180,7 +184,8 @@ class PreparedChart {
     return Template(options).ok();
   }
 
-  // The error is kRefused if Helm rejects the chart, and kIo if it may have met an outage.
+  // Renders the chart. The error is kRefused if Helm rejects the chart, and kIo if the cause may be
+  // a network outage.
   base::Result<std::vector<RenderedText>> RunHelm(const HelmOptions& options) const {
     auto texts = Template(options);
     if (!texts.ok() && FailsOnRemoteSchema(options)) {
@@ -209,7 +214,7 @@ class PreparedChart {
     return std::vector<RenderedText>{{shown_, std::move(all)}};
   }
 
-  // Those that the chart asks for, and that no known CRD serves.
+  // Returns the APIs that the chart asks for, and that no known CRD serves.
   std::vector<std::string> UnknownApis() const {
     std::vector<std::string> unknown;
     for (const std::string& api : features_.apis) {
@@ -224,7 +229,8 @@ class PreparedChart {
     return RenderWith(options);
   }
 
-  // Some charts refuse to render an object whose CRD the cluster lacks.
+  // Adds a hint to the error if the chart renders once the unknown APIs are served. Some charts
+  // refuse to render an object whose CRD the cluster lacks.
   base::Error WithMissingApis(base::Error error) {
     const std::vector<std::string> unknown = UnknownApis();
     if (error.code == base::ErrorCode::kRefused && !unknown.empty() && RenderWithApis(unknown).ok())
@@ -232,7 +238,8 @@ class PreparedChart {
     return error;
   }
 
-  // Those objects are not checked, because the cluster may well lack the APIs.
+  // Returns a reason if the chart may render more objects when the unknown APIs are served. Those
+  // objects are not checked, because the cluster may well lack the APIs.
   std::vector<UncheckedReason> WhatOtherApisAdd(const std::vector<RenderedText>& texts) {
     const std::vector<std::string> unknown = UnknownApis();
     if (unknown.empty()) return {};
@@ -252,7 +259,8 @@ class PreparedChart {
   HelmOptions options_;
   TemporaryDirectory scratch_;
   bool lacks_dependency_ = false;
-  std::set<std::string> unrendered_policies_;  // in the latest call of RenderWith
+  // The policy templates that the latest call of RenderWith left out.
+  std::set<std::string> unrendered_policies_;
 };
 
 }  // namespace
@@ -274,7 +282,8 @@ base::Result<Rendering> RenderPlannedChart(ReleasePlan::Chart chart, const std::
   if (directory.ok())
     return PreparedChart(chart, *directory, shown, use, store, builds).Render(may_lack_apis);
   if (directory.error().code != base::ErrorCode::kUnsupported) return directory.TakeError();
-  // The values may turn the dependency off, and the chart's own templates may not need it.
+  // A dependency is unavailable, so the chart is rendered with a placeholder for it. The values may
+  // turn the dependency off, and the chart's own templates may not need it.
   TemporaryDirectory other;
   PC_ASSIGN(const std::string copy,
             store.Prepare(chart.directory, defaults, other, /*stands_in=*/true));

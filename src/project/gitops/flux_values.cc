@@ -21,7 +21,7 @@ namespace {
 
 using doc::Value;
 
-// The syntax of `helm --set`: a backslash escapes the next character.
+// Splits the text at `separator`. As in `helm --set`, a backslash escapes the next character.
 std::vector<std::string> SplitUnescaped(std::string_view text, char separator) {
   std::vector<std::string> parts(1);
   for (std::size_t i = 0; i < text.size(); ++i) {
@@ -41,7 +41,7 @@ std::optional<std::int64_t> WholeNumber(std::string_view text) {
   return error == std::errc() && rest == end ? std::optional(number) : std::nullopt;
 }
 
-// `a.b[0].c`; empty if it is malformed.
+// Parses a `targetPath` such as `a.b[0].c`. Returns an empty path if it is malformed.
 doc::Path ParseTargetPath(std::string_view target) {
   constexpr std::int64_t kLargestIndex = 65'536;  // Helm's limit
   if (target.find("\\[") != std::string_view::npos) return {};
@@ -72,7 +72,9 @@ Value SetScalar(const std::string& text, bool is_string, base::Arena& arena) {
   return doc::MakeString(arena, text);
 }
 
-// Quotes make a string, and braces a list. A comma would begin another assignment.
+// Parses the value for a `targetPath`: quotes make a string, and braces make a list. Returns
+// nullopt for a malformed list, or for a comma outside a list, which would begin another
+// assignment.
 std::optional<Value> ParseTargetValue(std::string_view text, base::Arena& arena) {
   const bool is_quoted =
       (text.starts_with('"') || text.starts_with('\'')) && text.ends_with(text.front());
@@ -90,7 +92,7 @@ std::optional<Value> ParseTargetValue(std::string_view text, base::Arena& arena)
   return items.Build(arena);
 }
 
-// Creates the maps and list items on the way.
+// Returns `root` with `value` set at `path`. Missing maps and list items on the path are created.
 Value WithValueAt(const Value& root, doc::PathView path, const Value& value, base::Arena& arena) {
   if (path.empty()) return value;
   const doc::PathStep& step = path.front();
@@ -105,9 +107,10 @@ Value WithValueAt(const Value& root, doc::PathView path, const Value& value, bas
   return list.Build(arena);
 }
 
-// Flux merges the inline values in, sets the target, and merges them in again at the end. The
-// target survives that only if it was written into a map or list that the first merge took from
-// the inline values without copying it.
+// Returns true if setting a `targetPath` also changes the HelmRelease's inline values. Flux merges
+// the inline values in, sets the target, and merges them in again at the end. The target survives
+// the second merge only if it was written into a map or list that the first merge took from the
+// inline values without copying it.
 bool ReachesInlineValues(const Value& merged, const Value& inline_values, doc::PathView path) {
   for (std::size_t steps = 1; steps < path.size(); ++steps) {
     const Value* own = doc::Lookup(inline_values, path.first(steps));
@@ -144,7 +147,8 @@ bool FluxValues::Add(const Value& reference, std::string_view text) {
 void FluxValues::AddTo(HelmOptions& options) {
   const Value all = MergeValues(merged_, inline_, arena_);
   options.values.push_back(json::ToString(all));
-  // Helm reads the numbers of a file as floats, which templates print and compare differently.
+  // Integers are also passed with `--set`, because Helm reads the numbers in a values file as
+  // floats, which templates print and compare differently.
   for (const Integer& integer : integers_) {
     const Value* value = doc::Lookup(all, integer.path);
     if (value != nullptr && doc::DataEqual(*value, integer.value))

@@ -21,7 +21,7 @@ namespace {
 
 using doc::Value;
 
-// Whether an inline patch of a parent Kustomization selects the child.
+// Returns true if `target`, from an inline patch of a parent Kustomization, selects the child.
 bool PatchSelects(const Value& target, const input::Document& child) {
   if (target.StringAt("kind") != "Kustomization" ||
       target.StringAt("name", child.name()) != child.name())
@@ -93,8 +93,9 @@ void FluxVariables::AddPath(std::size_t number, const std::string& directory, co
   kustomizations_[number].has_path = true;
 }
 
-// It may be like `./apps/${CLUSTER}`. If no value is known, `guesses` takes every directory that
-// fits.
+// Finds the directories that Kustomization `number` deploys. Its path may have variables, as in
+// `./apps/${CLUSTER}`. If their values are unknown and `guesses` is set, every matching directory
+// is taken.
 void FluxVariables::ResolvePath(std::size_t number, bool guesses) {
   const Release& child = kustomizations_[number];
   const input::Document& document = child.object.document;
@@ -141,13 +142,14 @@ Substituted FluxVariables::PostBuildOf(const Release& kustomization) {
   Substituted result;
   result.object = out;
   if (out.is_map() && inherited.size() == 1) result = Substitute(out, *inherited[0], arena_);
-  // So is the outcome of their patches, because each parent applies only its own.
+  // The result of several parents' patches is ambiguous too, because each parent applies only its
+  // own.
   if (is_patched && parents > 1) result.unresolved.push_back({doc::Path{"postBuild"}, {}});
   return result;
 }
 
-// A source of variables may have variables itself. They stay unknown unless one Kustomization sets
-// them all.
+// Returns a ConfigMap or Secret that supplies variables, with the variables in it substituted. It
+// is returned as written unless exactly one Kustomization deploys it and sets all of them.
 Value FluxVariables::AsDeployed(const GitOpsIndex::Object& source) {
   const Value& written = source.document.root;
   std::vector<const VariableScope*> scopes;
@@ -268,7 +270,8 @@ std::vector<Substituted> FluxVariables::VariantsByScope(const input::Document& d
   for (const VariableScope* scope : ScopesOf(document.input)) {
     Substituted variant = Substitute(document.root, *scope, arena);
     if (scope->mode == VariableScope::Mode::kTypedFields && !variants.empty()) {
-      // A plain release. Its form is checked as written, unless a field cannot hold the variable.
+      // This release substitutes nothing. The object is checked as written, unless a field's type
+      // cannot hold the `${VAR}` text.
       if (variant.scope != nullptr) {
         variant.unresolved.insert(
             variant.unresolved.begin(),

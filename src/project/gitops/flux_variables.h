@@ -32,7 +32,7 @@ Deployer DeployerOf(const input::Document& release);
 doc::Value WithoutSecretVariables(const doc::Value& written, VariableScope scope,
                                   base::Arena& arena);
 
-// False if no values can change the document.
+// Returns false if substituting variables cannot change the document, whatever their values.
 bool HasVariables(const input::Document& document, base::Arena& arena);
 
 class FluxVariables {

@@ -41,7 +41,8 @@ bool ProvideSameData(const doc::Value& a, const doc::Value& b) {
                              });
 }
 
-// It reads the file in pieces, because most files do not have the word.
+// Returns true if the file contains one of the words. It is read in pieces rather than loaded
+// whole, because most files contain none.
 bool FileHasWord(const input::InputFile& file, std::initializer_list<std::string_view> words) {
   input::TextWindow window;
   for (bool is_open = window.Open(file).ok(); is_open; is_open = window.ReadMore().ok()) {
@@ -53,7 +54,7 @@ bool FileHasWord(const input::InputFile& file, std::initializer_list<std::string
   return false;
 }
 
-// `OWNER/NAME` in lower case.
+// Returns the `OWNER/NAME` of a git URL, in lower case.
 std::string RepositoryNameIn(std::string_view url) {
   if (url.ends_with('/')) url.remove_suffix(1);
   if (url.ends_with(".git")) url.remove_suffix(4);
@@ -155,7 +156,7 @@ const std::vector<GitOpsIndex::Object>& GitOpsIndex::ObjectsIn(const input::Inpu
   std::string key = file.path + '\0' + std::string(file.release_namespace) + '\0';
   for (const bool flag : {is_input, are_data, file.kustomized, file.may_repeat_keys})
     key += flag ? '+' : '-';
-  // A rendered text may change under its name.
+  // The key includes a hash of a rendered text, because the text may change while its name stays.
   if (file.text) key += std::to_string(std::hash<std::string_view>()(*file.text));
   const auto [known, is_new] = parsed_.try_emplace(std::move(key));
   std::vector<Object>& objects = known->second;
@@ -165,7 +166,7 @@ const std::vector<GitOpsIndex::Object>& GitOpsIndex::ObjectsIn(const input::Inpu
   if (!is_input) named.path = ShownPath(file.path);
   input::DocumentStream stream({named}, {.arena = &arena_});
   for (input::Document document; stream.Next(&document);) {
-    document.file = document.input;  // other names die with the stream
+    document.file = document.input;  // Any other name would dangle once the stream is destroyed.
     if ((are_data ? IsDataKind(document.kind) : IsGitOpsGroup(document.api_version)) &&
         document.role == input::DocumentRole::kResource)
       objects.push_back({document, PlaceOf(named.path).path, is_input});
@@ -190,7 +191,9 @@ const std::vector<GitOpsIndex::Object>& GitOpsIndex::OfKind(std::string_view kin
   const auto [known, is_new] = kinds_.try_emplace(std::string(kind));
   std::vector<Object>& objects = known->second.objects;
   if (!is_new) return objects;
-  std::set<std::string> paths;  // lookup data is both an input and outside
+  // The inputs' paths. A file of lookup data is both an input and outside, and must be added only
+  // once.
+  std::set<std::string> paths;
   const auto add = [&](const std::vector<Object>& some) {
     for (const Object& object : some) {
       if (object.document.kind != kind || (!object.is_input && paths.contains(object.path)))
@@ -248,7 +251,8 @@ std::vector<const GitOpsIndex::Object*> GitOpsIndex::DeployersOf(const std::stri
     if (release.kind != "Kustomization") {
       for (const ReleaseSource& source : SourcesOf(release, {}, {}, *this))
         deployed_.Add(source.path, i);
-    } else if (FieldAt(spec, {"sourceRef"}).is_map()) {  // or else it is not applied itself
+      // Without a `sourceRef`, the Kustomization is not applied itself.
+    } else if (FieldAt(spec, {"sourceRef"}).is_map()) {
       for (const std::string& directory : FluxDirectoriesOf(release, spec, *this))
         deployed_.Add(directory, i, spec);
     }
@@ -266,7 +270,8 @@ void GitOpsIndex::LoadPatches(const std::string& repository, OutsidePatches& pat
     for (const auto& [directory, edits] : EditsOf(object.document, *this))
       patches.AddRelease(object.path, directory, edits);
   }
-  // A patch can change the patches of a parent, and those the patches of its children in turn.
+  // The loop repeats until nothing is new, because a patch can change a parent release's patches,
+  // which can change its children's patches in turn.
   for (bool has_new = true; std::exchange(has_new, false);) {
     for (const Object& parent : OutsideObjects(repository)) {
       if (parent.document.kind != "Kustomization" && parent.document.kind != "Application")
@@ -315,7 +320,8 @@ const GitOpsIndex::Object* GitOpsIndex::Find(std::string_view kind, std::string_
   return !is_git && !ChangesTo(best->document).empty() ? nullptr : best;
 }
 
-// As they are written, because the user's own configuration may rewrite URLs.
+// Returns the OWNER/NAME of each git remote. The URLs are read as written, because the user's own
+// git configuration may rewrite them.
 const std::vector<std::string>& GitOpsIndex::RemotesOf(const std::string& repository) {
   const auto [known, is_new] = remotes_.try_emplace(repository);
   if (!is_new || repository.empty()) return known->second;
@@ -330,7 +336,8 @@ bool GitOpsIndex::IsOwnUrl(const input::Document& from, std::string_view url) {
   return std::ranges::count(RemotesOf(PlaceOf(from.input).repository), RepositoryNameIn(url)) != 0;
 }
 
-// Only the repository's name is compared, so that forks, mirrors and SSH URLs match.
+// Returns true if `url` may refer to `repository`. Only the repository's name is compared, so that
+// forks, mirrors and SSH URLs match.
 bool GitOpsIndex::IsRemoteOf(const std::string& repository, std::string_view url) {
   if (url.empty() || RemotesOf(repository).empty()) return true;
   const std::vector<std::string>& remotes = RemotesOf(repository);
@@ -366,7 +373,8 @@ std::string GitOpsIndex::LocalDirectory(const input::Document& from, std::string
 
 std::string GitOpsIndex::FluxDirectory(const input::Document& from, const doc::Value& source,
                                        std::string_view path) {
-  // An artifact may be built from this repository, but only a path that exists here suggests so.
+  // A source other than git, such as an OCI artifact, may be built from this repository. That is
+  // assumed only if its path exists here and is not the root.
   if (source.StringAt("kind") != "GitRepository" &&
       path.find_first_not_of("./") == std::string_view::npos)
     return {};

@@ -14,9 +14,9 @@
 namespace portcullis::project {
 namespace {
 
-// Whether the field decides what a release deploys, or holds the values for one. Intervals,
-// dependencies and sync options do not. A patch that names no kind is usually meant for workloads,
-// so there only the fields that releases are known to have count.
+// Returns true if the field decides what a release deploys, or holds values for a release.
+// Intervals, dependencies and sync options do not. A patch that names no kind is usually meant for
+// workloads, so for such a patch only the fields listed below count.
 bool AffectsDeployment(std::string_view kind, const std::string& pointer) {
   constexpr std::string_view kFields[] = {"/data",
                                           "/stringData",
@@ -51,7 +51,7 @@ bool SetsRevision(const std::string& pointer) {
          pointer == "/spec/sync/ref";
 }
 
-// Whether FluxVariables merges this part of a parent's patch into the child.
+// Returns true if FluxVariables already merges this field of a parent's patch into the child.
 bool IsMergedPostBuild(const PatchFields& patch, const PatchedField& field,
                        const input::Document& child) {
   base::Arena arena;
@@ -66,8 +66,9 @@ doc::Value MapWith(std::string_view key, const doc::Value& value, base::Arena& a
   return doc::WithEntry(arena, doc::Value::EmptyMap(), key, value);
 }
 
-// The part of a Flux Kustomization's spec that `field`, one of `changes`, may put into effect.
-// A patch whose target is not certain gets an empty one, which selects everything.
+// Returns the part of a Flux Kustomization's spec that the patched `field`, one of `changes`, may
+// put into effect. A patch whose target is uncertain gets an empty target, which selects every
+// object.
 doc::Value NestedEdits(const doc::Value& spec, const PatchedField& field,
                        std::span<const OutsideChange> changes, base::Arena& arena) {
   const auto& [pointer, value] = field;
@@ -100,17 +101,18 @@ doc::Value NestedEdits(const doc::Value& spec, const PatchedField& field,
     add(value.as_string(), texts == 1 && kinds.size() == 1 ? MapWith("kind", kinds[0], arena)
                                                            : doc::Value::EmptyMap());
   } else if (is_component || pointer == "/spec/patches" || pointer == entry + "/patch") {
-    // A replacement may supply any patch. Removed fields have unknown values too.
+    // The new patch is unknown, so it may do anything. It is modelled as a removal, because removed
+    // fields also count as having unknown values.
     add("[{op: remove, path: /spec/path}, {op: remove, path: /spec/targetNamespace}]",
         doc::Value::EmptyMap());
-  } else if (texts == 0) {  // a written patch gets another target
+  } else if (texts == 0) {  // An existing patch gets another target.
     for (const doc::Value& written : doc::Items(spec, "patches"))
       add(written.StringAt("patch"), doc::Value::EmptyMap());
   }
   return MapWith("patches", doc::MakeList(arena, items), arena);
 }
 
-// A change to an Application, as the same change to a Flux Kustomization would be written.
+// Translates a change to an Application into the same change to a Flux Kustomization.
 OutsideChange AsFluxChange(OutsideChange change) {
   constexpr std::string_view kOptions = "/kustomize";
   std::string& pointer = change.field.pointer;
@@ -152,7 +154,7 @@ bool OutsidePatches::AddNested(const input::Document& parent, const std::string&
   for (const doc::Value& spec : specs) {
     for (const OutsideChange& change : own) {
       const doc::Value edits = NestedEdits(spec, change.field, own, arena_);
-      // Releases can deploy themselves and each other, so the same edits come round again.
+      // Edits are recorded only once, because releases can deploy themselves and each other.
       if (edits.is_map() && nested_.insert(directory + "\n" + json::ToString(edits)).second)
         Add({change.file, false}, graph_.EditsIn(directory, json::ToString(edits)));
     }
@@ -186,7 +188,8 @@ std::vector<OutsideChange> OutsidePatches::ChangesTo(const input::Document& obje
   for (const std::size_t number : numbers) {
     const Overlay& overlay = overlays_[number];
     for (const PatchFields& patch : overlay.patches) {
-      // A patch file looks like the object, but holds only a part of it.
+      // An object in a patch file looks like the patched object but is incomplete, so its own patch
+      // always counts as a change to it.
       if (patch.file != path && (!patch.MaySelect(object) || !including.contains(number))) continue;
       for (const PatchedField& field : patch.fields) {
         const bool counts = kind == ChangeKind::kRevision

@@ -19,13 +19,15 @@
 namespace portcullis::project {
 namespace {
 
-// Names of the fields of one map, separated by spaces. A listed field includes all below it.
+// Classifies the fields of one map in a release. Each list has field names separated by spaces, and
+// a listed field includes all fields below it.
 struct FieldGroup {
   std::string_view kind;
-  std::string_view parent;  // lists have no step of their own
+  std::string_view parent;  // The map's path, without list indexes.
   std::string_view modelled;
   std::string_view irrelevant;
-  std::string_view unset = {};  // not modelled, but harmless while false or empty
+  // Fields that are not modelled, but are harmless while false or empty.
+  std::string_view unset = {};
 };
 
 constexpr FieldGroup kFieldGroups[] = {
@@ -101,7 +103,7 @@ constexpr FieldGroup kFieldGroups[] = {
 
 enum class FieldUse : std::uint8_t { kUnknown, kParent, kModelled, kIrrelevant, kUnset };
 
-// By kind and path: `HelmRelease.spec.values`.
+// Returns the class of each known field, keyed by kind and path, such as `HelmRelease.spec.values`.
 const std::map<std::string, FieldUse, std::less<>>& FieldUses() {
   static const auto uses = [] {
     std::map<std::string, FieldUse, std::less<>> out;
@@ -158,7 +160,8 @@ std::string FirstUnmodelled(const doc::Value& value, const std::string& path) {
 
 using doc::Value;
 
-// Copies the option only where it matters, so that it alone does not count as a change.
+// Copies the option to ignore missing components only if there are components, so that the option
+// alone does not count as a change.
 void AddComponentOption(const Value& options, doc::MapBuilder& edits) {
   if (edits.Find("components") != nullptr && !IsEmptyField(FieldAt(options, {kOptionalComponents})))
     edits.Set(kOptionalComponents, Value::Bool(true));
@@ -175,7 +178,8 @@ Value InlinePatch(const Value& body, const Value& target, base::Arena& arena) {
   return patch.Build(arena);
 }
 
-// `[OLD=]NAME[:TAG][@DIGEST]`, as for `kustomize edit set image`.
+// Converts `[OLD=]NAME[:TAG][@DIGEST]`, the syntax of `kustomize edit set image`, into an item of a
+// kustomization's `images`.
 Value ImageOverride(std::string_view text, base::Arena& arena) {
   doc::MapBuilder image;
   const std::size_t equals = text.find('=');
@@ -231,7 +235,8 @@ std::string FluxEdits(const Value& spec) {
   for (const Value& patch : doc::Items(spec, "patches")) patches.Add(patch);
   for (const Value& patch : doc::Items(spec, "patchesJson6902"))
     patches.Add(InlinePatch(FieldAt(patch, {"patch"}), FieldAt(patch, {"target"}), arena));
-  // Unlike commonLabels, this leaves selectors and Pod templates alone.
+  // `commonMetadata` becomes a patch because, unlike commonLabels, it must leave selectors and Pod
+  // templates alone.
   if (const Value metadata = FieldAt(spec, {"commonMetadata"}); metadata.is_map()) {
     const Value body = yaml::Parse("{apiVersion: v1, kind: Any}", arena).value();
     const Value named = doc::WithEntry(arena, metadata, "name", Value::String("any"));
@@ -273,7 +278,8 @@ std::string ArgoEdits(const Value& options, std::string& unsupported) {
     if (key.as_string() == "images" && value.is_list()) {
       doc::ListBuilder images;
       for (const Value& image : value.as_list()) {
-        // An asterisk keeps a part of the kustomization's own entry.
+        // An asterisk means "keep this part of the kustomization's own entry", which is not
+        // supported.
         if (!image.is_string() || image.as_string().find('*') != std::string_view::npos) {
           unsupported = "images";
         } else {

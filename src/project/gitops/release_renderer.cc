@@ -23,12 +23,13 @@
 namespace portcullis::project {
 namespace {
 
-// Each build is a process that may take a few hundred megabytes.
+// Returns how many builds may run at once. Each is a process that may take a few hundred megabytes.
 std::size_t BuildThreads() { return std::clamp<std::size_t>(base::Processors(), 2, 8); }
 
 }  // namespace
 
-// Several forms of one release may ask for the same build.
+// Adds the release unless it is already listed. Several variants of one release may ask for the
+// same build.
 void ReleaseRenderer::Build::Add(Release one) {
   const auto key = [](const Release& some) {
     return std::tuple(some.declared.input, some.expanded.namespace_name(), some.expanded.name());
@@ -36,8 +37,9 @@ void ReleaseRenderer::Build::Add(Release one) {
   if (std::ranges::count(releases, key(one), key) == 0) releases.push_back(std::move(one));
 }
 
-// The answer runs on any thread. Kustomize reads only files below the directory of a kustomization.
-// Flux lifts that limit to the whole repository, and many Flux repositories rely on it.
+// Returns a function that builds the kustomization, and that may be called on any thread. Kustomize
+// reads only files below a kustomization's directory. Flux extends that to the whole repository,
+// and many Flux repositories rely on it.
 std::function<base::Result<std::string>()> ReleaseRenderer::BuilderOf(const std::string& directory,
                                                                       const std::string& edits) {
   Graph& graph = index_.graph();
@@ -53,7 +55,8 @@ std::function<base::Result<std::string>()> ReleaseRenderer::BuilderOf(const std:
   };
 }
 
-// Replaces the empty sources of those that are not built yet. False if there are none.
+// Builds the kustomizations, and replaces their empty texts in `sources_` with the output. Returns
+// false if `directories` is empty.
 bool ReleaseRenderer::BuildKustomizations(const std::vector<std::string>& directories) {
   std::vector<std::optional<base::Result<std::string>>> texts(directories.size());
   std::vector<std::function<base::Result<std::string>()>> builders;
@@ -105,8 +108,8 @@ ReleaseRenderer::Output ReleaseRenderer::Run(std::vector<input::InputFile> files
                                              const FoundFiles::Sorted& sorted) {
   constexpr int kMaxRounds = 30;
   sources_ = std::move(files);
-  // What a Flux Kustomization probably deploys with edits is built as written only if that proves
-  // wrong.
+  // A directory that a Flux Kustomization probably deploys with edits is not built yet. It is built
+  // as written later, and only if that guess proves wrong.
   index_.AddInputs(written);
   std::set<std::string> edited;
   for (const GitOpsIndex::Object& release : index_.OfKind("Kustomization")) {
@@ -168,7 +171,8 @@ void ReleaseRenderer::AddRelease(input::Document release, const std::set<std::st
                                  Round& round) {
   const std::string id = ReleaseId(release);
   std::vector<Substituted> variants;
-  // Variables that leave the release alike may still give it different values.
+  // Equal variants are kept, because their variables may still give the release different values
+  // through a ConfigMap or Secret.
   if (options_.gitops) variants = variables_.VariantsByScope(release, context_.arena);
   if (variants.empty()) variants.emplace_back().object = release.root;
   for (const Substituted& variant : variants) {
@@ -183,8 +187,9 @@ void ReleaseRenderer::AddRelease(input::Document release, const std::set<std::st
   }
 }
 
-// A HelmRelease counts once for each cluster that gives it variables or patches, in the directory
-// of that cluster. Earlier baselines name that directory only if there are several.
+// A HelmRelease counts once for each cluster that gives it variables or patches, under that
+// cluster's directory. Older baselines name the cluster's directory only if there are several
+// clusters.
 std::vector<Deployer> ReleaseRenderer::DeployersFor(const input::Document& release,
                                                     const VariableScope* scope,
                                                     bool has_other_scopes) const {
@@ -261,8 +266,9 @@ void ReleaseRenderer::ScanCrds(std::span<const input::InputFile> files) {
   }
 }
 
-// Kustomize and Helm also read the files that --exclude names. A pattern for a directory does not
-// count here, because people exclude a base and still want its overlays checked.
+// Returns true if the chart needs a download, but --exclude names the release's file. Such a
+// release still gets here, because Kustomize and Helm also read excluded files. A pattern for a
+// directory does not count, because users exclude a base and still want its overlays checked.
 bool ReleaseRenderer::IsExcludedDownload(const ReleasePlan::Chart& chart,
                                          const input::Document& release) {
   if (!options_.fetch_charts || options_.excludes.empty() || release.kind.empty()) return false;
@@ -282,7 +288,7 @@ ReleaseRenderer::Build& ReleaseRenderer::AddChart(ReleasePlan::Chart chart,
   const bool is_excluded = IsExcludedDownload(chart, release.declared);
   ScanCrds(std::exchange(round.unscanned, {}));
   HelmOptions& helm = chart.options;
-  // The cluster's list only grows, so its size identifies it.
+  // The set of known APIs only grows, so its size is enough for the build's key.
   std::string key = std::to_string(helm.api_versions.empty() ? context_.api_versions.size() : 0);
   const std::vector<std::string> fields = {helm.release,
                                            helm.ns,
@@ -330,7 +336,8 @@ ReleaseRenderer::Build& ReleaseRenderer::AddChart(ReleasePlan::Chart chart,
       return Rendering{.texts = {}, .unchecked = {reason}, .lacks_dependency = true};
     }
     ReleasePlan::Chart complete = planned;
-    // For a chart without a release, the templates that gave nothing are counted anyway.
+    // A chart without a release needs no check for missing APIs, because its templates that
+    // rendered nothing are reported anyway.
     const bool may_lack_apis = complete.options.api_versions.empty() &&
                                !complete.options.release.empty() && !context_.knows_all_apis;
     if (complete.options.api_versions.empty())
@@ -356,10 +363,12 @@ ReleaseRenderer::Build& ReleaseRenderer::AddPath(const ReleasePlan::Path& path,
   return round.builds.try_emplace(key, Build{run, shown, {}, path.ns}).first->second;
 }
 
-// A release that another new build may still patch would be built twice, so it waits a round.
+// Moves a build to the next round if another new build may still patch its release. It would
+// otherwise run twice.
 void ReleaseRenderer::PostponeChildren(Round& round) const {
   std::map<std::string, const Build*> pending;
-  std::map<std::string_view, std::size_t> parents;  // how many of those replace a path
+  // For each path, the number of pending builds that replace it.
+  std::map<std::string_view, std::size_t> parents;
   for (const auto& [key, build] : round.builds) {
     if (built_.contains(key)) continue;
     pending.emplace(key, &build);
@@ -370,7 +379,8 @@ void ReleaseRenderer::PostponeChildren(Round& round) const {
     if (parents[build->declared_in] > build->parts.count(build->declared_in))
       children.push_back(key);
   }
-  if (children.size() == pending.size()) return;  // they deploy each other
+  // The releases deploy each other, so none can wait.
+  if (children.size() == pending.size()) return;
   for (const std::string& key : children) round.builds.erase(key);
 }
 
@@ -432,7 +442,7 @@ void ReleaseRenderer::AddTexts(const Build& build, const std::vector<RenderedTex
   if (build.is_chart) output.installations.emplace_back();
   for (const RenderedText& text : texts) {
     if (HoldsNothing(text.text)) continue;
-    // The templates of a remote chart are no files here, so findings point to its release.
+    // The templates of a remote chart are not in the repository, so findings point to its release.
     const std::string file(input::RenderedSource(text.name));
     const std::string name =
         build.is_remote

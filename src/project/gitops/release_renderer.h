@@ -89,7 +89,8 @@ class ReleaseRenderer {
     // The inputs that were dropped from `files`, because releases deploy them only with changes.
     std::vector<std::string> replaced;
     std::vector<std::string> empty_charts;
-    // For policies: the templates that left out a policy, binding or exception.
+    // The templates that rendered without their policy, binding or exception. It is filled only for
+    // policy inputs.
     std::set<std::string> unrendered_policies;
     // The keys are the charts' directories, as messages show them.
     std::map<std::string, ChartUse> local_charts;

@@ -15,13 +15,14 @@ using doc::Value;
 // A path that a release takes from a git repository.
 struct GitPath {
   std::string_view url;     // empty if the Flux source is not known
-  std::string_view source;  // that URL, or else the name of the source
+  std::string_view source;  // The URL, or the Flux source's name if the URL is not known.
   std::string_view path;
-  doc::Path field;  // of the release; empty if the path may come from elsewhere
+  // The release's field that names the path. It is empty if the path may come from elsewhere.
+  doc::Path field;
   std::vector<std::string> revisions;
 };
 
-// A tag such as 1.2 may be written without quotes.
+// Returns a revision as text. A tag such as 1.2 is a number if it is written without quotes.
 std::string RevisionText(const Value& value) {
   if (value.is_number()) return json::ToString(value);
   return std::string(value.is_string() ? value.as_string() : "");
@@ -59,7 +60,8 @@ class GitPathFinder {
   }
 
  private:
-  // Overlays outside the inputs may give `object` other revisions, in fields below `prefix`.
+  // Records a path with its revision, and with any revisions that overlays outside the inputs set
+  // in the fields of `object` below `prefix`.
   void Add(std::string_view url, std::string_view path, doc::Path field, const Value& revision,
            const input::Document& object, const std::string& prefix) {
     if (doc::Lookup(release_.root, field) == nullptr) field.clear();
@@ -72,11 +74,13 @@ class GitPathFinder {
     }
   }
 
-  // `pointer` is that of `spec` in the release.
+  // Adds the git sources of an Application's `spec`. `pointer` is the JSON pointer of `spec` in the
+  // release.
   void AddArgo(const Value& spec, const std::string& pointer) {
     const std::vector<Value> sources = ArgoSources(spec);
     for (std::size_t i = 0; i < sources.size(); ++i) {
-      // The revision of a chart or an artifact is its version.
+      // Charts and OCI artifacts are skipped, because their `targetRevision` is a version, not a
+      // git revision.
       const std::string_view url = sources[i].StringAt("repoURL");
       if (!sources[i].StringAt("chart").empty() || url.starts_with("oci://")) continue;
       Add(url, sources[i].StringAt("path"),
@@ -88,8 +92,9 @@ class GitPathFinder {
     }
   }
 
-  // Clusters that share a release may each have a source of that name, so all that are as near as
-  // the nearest count. `spec` is that of `from`, and has the path at `key`.
+  // Adds the path in the field `key` of `spec`, which belongs to `from`. Clusters that share a
+  // release may each have a GitRepository of the referenced name, so all that are equally near in
+  // the directory tree are added.
   void AddFlux(const input::Document& from, const Value& spec, const char* key,
                const doc::Path& field) {
     const Value reference = FieldAt(spec, {"sourceRef"});
@@ -112,10 +117,11 @@ class GitPathFinder {
         continue;
       const Value& git = source->document.root;
       Value revision;
-      for (const char* name : {"commit", "name", "semver", "tag", "branch"}) {  // Flux's order
+      // The fields are in Flux's order of precedence.
+      for (const char* name : {"commit", "name", "semver", "tag", "branch"}) {
         if (RevisionText(revision).empty()) revision = FieldAt(git, {"spec", "ref", name});
       }
-      // A source may include others.
+      // A GitRepository may include other repositories, so the path may then come from elsewhere.
       Add(FieldAt(git, {"spec"}).StringAt("url"), spec.StringAt(key),
           source == nearest && UnmodelledField(git).empty() ? field : doc::Path(), revision,
           source->document, "/spec/ref");
@@ -161,7 +167,8 @@ std::vector<MissingPath> MissingPaths::Of(const input::Document& release) {
       continue;
     const std::string repository = RepositoryOf(SourcePath(release.input));
     std::filesystem::path nearest = JoinPath(repository + "/", "./" + std::string(one.path));
-    // It may be a packaged chart, or lie in a submodule that is not checked out.
+    // The path is not reported if it is a file, such as a packaged chart, or may lie in another
+    // revision or in a submodule that is not checked out.
     if (repository.empty() || Exists(nearest) || !OtherRevisionOf(one, release, index_).empty())
       continue;
     while (!Exists(nearest)) nearest = nearest.parent_path();
@@ -177,7 +184,7 @@ const std::set<std::string_view>& MissingPaths::OwnSources() {
   own_sources_.emplace();
   for (const GitOpsIndex::Object& other : index_.Releases()) {
     for (const GitPath& one : GitPathFinder(other.document, index_).Find()) {
-      // Every repository has a root.
+      // The path `./` proves nothing, because every repository has a root.
       if (one.path.find_first_not_of("./") != std::string_view::npos && !one.source.empty() &&
           !index_.LocalDirectory(other.document, one.url, one.path).empty())
         own_sources_->insert(one.source);

@@ -21,14 +21,15 @@ namespace {
 
 using doc::Value;
 
-// Variables, template actions and patterns begin with one of these.
+// The characters that begin a variable, a template action or a wildcard. A path that contains one
+// is called open.
 constexpr std::string_view kOpenPathMarks = "${<*?[";
 
 bool IsOpenPath(std::string_view path) {
   return path.find_first_of(kOpenPathMarks) != std::string_view::npos;
 }
 
-// The values of a key anywhere in YAML or JSON that need not parse.
+// Returns the values of a key anywhere in a YAML or JSON text, which may be unparsable.
 std::vector<std::string> ValuesInText(std::string_view text, std::string_view key) {
   std::vector<std::string> values;
   for (std::size_t at = text.find(key); at != std::string_view::npos; at = text.find(key, at + 1)) {
@@ -42,7 +43,8 @@ std::vector<std::string> ValuesInText(std::string_view text, std::string_view ke
   return values;
 }
 
-// The directories at `path` below `top`, where a variable stands for any part of a name.
+// Returns the directories below `top` that match `path`, in which a `${VAR}` matches any part of a
+// name.
 std::vector<std::string> DirectoriesLike(const std::string& top, std::string_view path) {
   std::string pattern(path);
   for (std::size_t at = pattern.find("${"); at != std::string::npos; at = pattern.find("${"))
@@ -72,7 +74,8 @@ class SourceFinder {
     ReleaseEffects effects;
     effects.changes_objects = !FluxEdits(spec).empty();
     const std::string_view written = spec.StringAt("path", ".");
-    // Its variables are only known for the path as written.
+    // The Kustomization's variables are known only for its path as written, not for a patched or
+    // open path.
     effects.substitutes =
         (!new_paths_.empty() || IsOpenPath(written)) && doc::Member(spec, "postBuild") != nullptr;
     const Value source = FieldAt(spec, {"sourceRef"});
@@ -101,12 +104,13 @@ class SourceFinder {
     const bool recurses = added_.changes_objects || (recurse.is_bool() && recurse.as_bool());
     const std::string_view url = source.StringAt("repoURL");
     for (const std::string& path : PathsFor(source.StringAt("path"))) {
-      // Without a path it names a remote chart, or only provides values files.
+      // A source without a path names a remote chart, or only provides values files.
       if (path.empty()) continue;
       Add(path, effects, options, recurses, [&](std::string_view part) {
         return index_.LocalDirectory(release_, IsOpenPath(url) ? "" : url, part);
       });
-      // `directory` deploys the files beside a kustomization as they are written.
+      // With the `directory` option, Argo CD ignores a kustomization and deploys the files beside
+      // it as they are written.
       const std::string directory = index_.LocalDirectory(release_, url, path);
       if (directory.empty() || !HasKustomization(directory) ||
           ArgoToolOf(source, directory) != ArgoTool::kDirectory)
@@ -116,7 +120,8 @@ class SourceFinder {
     }
   }
 
-  // A generator of releases may deploy every path that it mentions.
+  // Adds every path that `text` mentions, because an object that generates releases, such as an
+  // ApplicationSet, may deploy any of them.
   void AddGenerator(std::string_view text, ReleaseEffects effects) {
     const auto local = [&](std::string_view url, std::string_view path) {
       return index_.LocalDirectory(release_, url, path);
@@ -128,7 +133,7 @@ class SourceFinder {
     if (!urls.empty() && !moves_source_ && std::ranges::all_of(urls, is_remote)) return;
     std::vector<std::string> paths = ValuesInText(text, "path");
     paths.insert(paths.end(), new_paths_.begin(), new_paths_.end());
-    // `{{ path }}` stands for one of the others, if there are any.
+    // A placeholder such as `{{ path }}` stands for one of the other paths, if there are any.
     const auto is_placeholder = [](const std::string& path) {
       return path.find_first_of("${<") == 0;
     };
@@ -176,13 +181,14 @@ class SourceFinder {
            const Resolve& resolve) {
     effects = WithAdded(effects);
     const bool is_open = IsOpenPath(path);
-    // An open path may be any directory below its fixed part.
+    // A path with a variable or wildcard may be any directory below its fixed part.
     if (is_open) path = path.substr(0, path.rfind('/', path.find_first_of(kOpenPathMarks)) + 1);
     const std::string directory =
         moves_source_ ? index_.LocalDirectory(release_, "", path) : resolve(path);
     if (directory.empty()) return;
     if (is_open) return AddTree(directory, effects);
-    // Flux has no such files, and only Argo CD renders both manifests and charts.
+    // Argo CD's `.argocd-source` files may change the objects. Testing `renders_charts` excludes
+    // Flux Kustomizations, which do not read such files.
     effects.changes_objects |=
         effects.renders_charts && !ArgoOverridesIn(directory, release_.name()).empty();
     for (const Value& component : doc::Items(options, "components")) {
@@ -207,9 +213,9 @@ class SourceFinder {
 
   const input::Document& release_;
   GitOpsIndex& index_;
-  ReleaseEffects added_;                // by patches
-  std::vector<std::string> new_paths_;  // that patches may set
-  bool moves_source_ = false;           // a patch may point it at this repository
+  ReleaseEffects added_;                // The effects that patches or a parent release add.
+  std::vector<std::string> new_paths_;  // The paths that patches may set.
+  bool moves_source_ = false;           // True if a patch may point the release at this repository.
   std::vector<ReleaseSource> sources_;
 };
 

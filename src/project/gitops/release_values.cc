@@ -22,7 +22,8 @@ namespace {
 
 using doc::Value;
 
-// `pointer` leads to the value in a release of this kind, without list indexes.
+// Returns `value` without versions and without the fields that do not affect what is deployed.
+// `pointer` is the value's JSON pointer in a release of this kind, without list indexes.
 Value DeployingFields(const Value& value, std::string_view kind, const std::string& pointer,
                       base::Arena& arena) {
   if (value.is_list()) {
@@ -40,14 +41,15 @@ Value DeployingFields(const Value& value, std::string_view kind, const std::stri
                             key.as_string() == "targetRevision";
     if (is_version || (has_field_table && !IsRelevantField(kind, below))) continue;
     const Value kept = DeployingFields(member, kind, below, arena);
-    // A parent of nothing but irrelevant fields is irrelevant too.
+    // A map that held only irrelevant fields is left out too.
     if (!kept.is_map() || kept.size() != 0 || member.size() == 0) members.Set(key, kept);
   }
   return members.Build(arena);
 }
 
-// Kustomize may append a digest of a Secret to its name. The contents of a ConfigMap count instead
-// of its name.
+// Returns `spec` without the patches to Secrets and without the names in `valuesFrom`. Kustomize
+// may append a digest of a Secret's contents to its name. For a ConfigMap, the contents are hashed
+// instead of the name.
 Value WithoutSecretSettings(Value spec, base::Arena& arena) {
   for (const std::string_view key : {"valuesFrom", "patches"}) {
     doc::ListBuilder items;
@@ -61,7 +63,8 @@ Value WithoutSecretSettings(Value spec, base::Arena& arena) {
   return spec;
 }
 
-// Later values override earlier ones, so two files that swap their texts are a change.
+// Prefixes each text with its position. Later values override earlier ones, so the digest must
+// change if two files swap their texts.
 std::vector<std::string> TextsWithPositions(std::vector<std::string> texts) {
   for (std::size_t i = 0; i < texts.size(); ++i) texts[i].insert(0, std::to_string(i) + "\n---\n");
   return texts;
@@ -73,7 +76,7 @@ class ValuesFinder {
       : release_(release), index_(index), variables_(variables) {}
 
   ReleaseValues Find() {
-    // A generated Application is not written anywhere.
+    // An Application that an ApplicationSet generates has no written form of its own.
     input::Document written = release_;
     if (release_.written.StringAt("kind") == release_.kind) written.root = release_.written;
     const Value spec = FieldAt(release_.root, {"spec"});
@@ -109,7 +112,8 @@ class ValuesFinder {
   }
 
  private:
-  // `pattern` is relative to the repository. In a set, even a plain name may have been missed.
+  // Adds the files that a templated name may refer to. `pattern` is relative to the repository. In
+  // an ApplicationSet, plain names are added too, because the other searches may have missed them.
   void AddPossibleFiles(const std::string& pattern) {
     if (!IsComputed(pattern) && release_.kind != "ApplicationSet") return;
     if (!possible_files_) possible_files_.emplace();
@@ -121,19 +125,20 @@ class ValuesFinder {
   void AddPossibleArgoFile(const Value& source, std::string_view name) {
     const std::string pattern = PatternOfName(name);
     if (pattern.starts_with('$')) return AddPossibleFiles(pattern.substr(pattern.find('/') + 1));
-    // The template of a generator and a templatePatch add to the sources of the set.
+    // A generator's template or a templatePatch may hold a partial source, which extends the
+    // ApplicationSet's own sources.
     const bool is_whole = source.Find("path") != nullptr || source.Find("chart") != nullptr;
     for (const Value& whole : is_whole ? std::vector{source} : Sources()) {
       const bool is_remote = !whole.StringAt("chart").empty();
       if (pattern == "*" || (is_remote && pattern.starts_with('*'))) {
-        AddPossibleFiles(pattern);  // it may name another source
+        AddPossibleFiles(pattern);  // The name may point into another source.
       } else if (!is_remote) {
         AddPossibleFiles(std::filesystem::path(PatternOfName(whole.StringAt("path"))) / pattern);
       }
     }
   }
 
-  // For each source and git generator anywhere in the value.
+  // Adds the possible files of every source and git generator anywhere in the value.
   void AddComputedArgoFiles(const Value& value) {
     if (value.is_list()) {
       for (const Value& item : value.as_list()) AddComputedArgoFiles(item);
@@ -156,7 +161,8 @@ class ValuesFinder {
     }
   }
 
-  // If the patch has no list of values files that can be read, it may name any.
+  // Adds the values files that a `templatePatch` may name. If it mentions `valueFiles` but that
+  // list cannot be parsed, it may name any file.
   void AddTemplatePatch(std::string_view text) {
     bool lists_files = false;
     for (const input::Document& patch : ReadWithPlaceholders(text, arena_)) {
@@ -195,7 +201,7 @@ class ValuesFinder {
     }
   }
 
-  // Its components, and those variables from ConfigMaps that a patch uses.
+  // Adds a Flux Kustomization's components, and the variables from ConfigMaps that a patch uses.
   void AddFluxChanges(const Value& spec) {
     const std::string directory =
         index_.FluxDirectory(release_, FieldAt(spec, {"sourceRef"}), spec.StringAt("path", "."));
@@ -226,7 +232,8 @@ class ValuesFinder {
                                                          : spec);
   }
 
-  // `parent` is the spec of a set, or a generator that combines others.
+  // Adds the files that git generators read. `parent` is the spec of an ApplicationSet, or a
+  // generator that combines others.
   void AddGeneratorFiles(const Value& parent) {
     for (const Value& generator : doc::Items(parent, "generators")) {
       for (const char* combining : {"matrix", "merge"})
@@ -259,7 +266,8 @@ class ValuesFinder {
     };
     if (const auto* source = index_.Find("ConfigMap", reference.StringAt("name"), release_))
       return add(*source, texts_);
-    // The name has an unknown variable, or several ConfigMaps have it.
+    // No single ConfigMap was found: the name has an unknown variable, or several ConfigMaps share
+    // it. All that match may supply values.
     if (!possible_data_) possible_data_.emplace();
     const std::string pattern = PatternOfName(reference.StringAt("name"));
     for (const GitOpsIndex::Object& source : index_.OfKind("ConfigMap")) {
@@ -270,7 +278,7 @@ class ValuesFinder {
   void AddArgoFiles(const Value& source) {
     for (const Value& file : doc::Items(FieldAt(source, {"helm"}), "valueFiles")) {
       const std::string name(file.is_string() ? file.as_string() : "");
-      if (name.starts_with('$')) {  // in another source
+      if (name.starts_with('$')) {  // `$ref/path` names a file in another source.
         AddFiles(name.substr(name.find('/') + 1));
       } else if (source.StringAt("chart").empty()) {
         AddFiles(std::filesystem::path(source.StringAt("path")) / name);
@@ -278,7 +286,8 @@ class ValuesFinder {
     }
   }
 
-  // `pattern` is relative to the repository. An action of a template in it stands for anything.
+  // Adds the files that match `pattern`, which is relative to the repository. A `{{ }}` action in
+  // it matches anything.
   void AddFiles(std::string pattern) {
     for (std::size_t at = pattern.find("{{"); at != pattern.npos; at = pattern.find("{{"))
       pattern.replace(at, std::min(pattern.find("}}", at), pattern.size()) + 2 - at, "*");
@@ -302,7 +311,8 @@ class ValuesFinder {
   FluxVariables& variables_;
   base::Arena arena_;
   std::vector<std::string> texts_;
-  std::optional<std::vector<std::string>> possible_data_;  // of ConfigMaps
+  // The data of ConfigMaps that may supply values.
+  std::optional<std::vector<std::string>> possible_data_;
   std::optional<std::set<std::string>> possible_files_;
   std::set<std::string> files_;
 };

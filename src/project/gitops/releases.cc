@@ -26,7 +26,8 @@ using doc::Value;
 
 bool IsTrue(const Value& value) { return value.is_bool() && value.as_bool(); }
 
-// Flux ends a name that is too long for Helm with a part of its digest.
+// Returns the name of the Helm release that Flux creates. Flux shortens a name that is too long for
+// Helm, and appends a part of its digest.
 std::string FluxReleaseName(const input::Document& release) {
   constexpr std::size_t kLongest = 53;
   constexpr std::size_t kDigits = 12;
@@ -41,7 +42,8 @@ std::string FluxReleaseName(const input::Document& release) {
          std::string(functions::Sha256(name).view().substr(0, kDigits));
 }
 
-// Argo CD escapes the commas of a value, unless it is a list.
+// Returns the `--set` flag for one Helm parameter. Like Argo CD, it escapes the commas in a value
+// that is not a list.
 std::string ArgoSetFlag(const Value& parameter) {
   std::string flag = IsTrue(FieldAt(parameter, {"forceString"})) ? "--set-string=" : "--set=";
   flag.append(parameter.StringAt("name")).append("=");
@@ -54,7 +56,8 @@ std::string ArgoSetFlag(const Value& parameter) {
   return flag;
 }
 
-// Argo CD takes a repository without a scheme for an OCI registry.
+// Returns the remote chart that an Argo CD source names. Argo CD treats a `repoURL` without a
+// scheme as an OCI registry.
 ChartReference ArgoChart(const Value& source) {
   ChartReference chart{std::string(source.StringAt("repoURL")),
                        std::string(source.StringAt("chart")),
@@ -72,7 +75,8 @@ bool IsOpenShiftTemplate(std::string_view api_version, std::string_view kind) {
   return kind == "Template" && api_version.starts_with("template.openshift.io/");
 }
 
-// Kinds that deploy other objects and are only counted.
+// Returns true for the kinds that deploy other objects but that Portcullis cannot render. They are
+// only reported as unchecked.
 bool IsUnsupportedRelease(std::string_view api_version, std::string_view kind) {
   constexpr std::pair<std::string_view, std::string_view> kKinds[] = {
       {"ResourceSet", "fluxcd.controlplane.io/"},
@@ -95,7 +99,8 @@ bool IsUnsupportedRelease(std::string_view api_version, std::string_view kind) {
   });
 }
 
-// As long as the start of a commit or digest that Flux puts into a chart's version.
+// A placeholder for the abbreviated commit or digest that Flux puts into a chart's version. It has
+// the same length.
 constexpr std::string_view kSomeRevision = "0123456789ab";
 
 class ReleasePlanner {
@@ -160,7 +165,8 @@ class ReleasePlanner {
                                           " is not applied");
   }
 
-  // The directory of a Flux source, if that is this repository.
+  // Returns the local directory for `path` in a Flux source, or an empty string if the source is
+  // not this repository.
   std::string FluxDirectory(const input::Document& from, const Value& source,
                             std::string_view path) {
     std::string directory = index_.FluxDirectory(from, source, path);
@@ -171,7 +177,8 @@ class ReleasePlanner {
     return directory;
   }
 
-  // Whether a remote chart is to be planned. `can_fetch`: it is in a chart repository or registry.
+  // Returns true if the remote chart will be downloaded, and otherwise records it as unchecked.
+  // `can_fetch` is true if the chart is in a chart repository or registry.
   bool Fetches(bool can_fetch) {
     if (can_fetch && index_.options().fetch_charts) return true;
     const std::string hint = can_fetch ? "; use --render --fetch-charts" : "";
@@ -217,7 +224,7 @@ class ReleasePlanner {
       plan_.paths.push_back({directory, {}, {}, index_.graph().PartsOf(directory, {})});
   }
 
-  // `path` is relative to the root of the repository at `url`.
+  // Adds a local values file to `files`. `path` is relative to the root of the repository at `url`.
   bool AddValuesFile(std::string_view url, const std::filesystem::path& path, bool optional,
                      std::vector<std::string>& files) {
     if (index_.LocalDirectory(release_, url, ".").empty() && !url.empty())
@@ -233,7 +240,8 @@ class ReleasePlanner {
     return true;
   }
 
-  // `path` is relative to a remote chart, which is not there yet.
+  // Adds a values file inside a remote chart to `files`. `path` stays relative, because the chart
+  // has not been downloaded yet.
   bool AddPackagedFile(const std::filesystem::path& path, std::vector<std::string>& files) {
     files.push_back(path.relative_path().lexically_normal().string());
     return !files.back().starts_with("..") ||
@@ -241,7 +249,8 @@ class ReleasePlanner {
                      "its values file " + path.string() + " is outside the chart");
   }
 
-  // The chart is still rendered, and only results that depend on the variable are skipped.
+  // Records the unresolved Flux variables in one `valuesFrom` entry. The chart is still rendered,
+  // and only results that depend on such a variable are skipped.
   void NoteUnresolved(const Substituted& source, const std::string& name, const std::string& key,
                       ReleasePlan::Chart& chart) {
     if (index_.options().reads_as_version_2) return;
@@ -289,8 +298,9 @@ class ReleasePlanner {
     return &deployed;
   }
 
-  // Flux may refuse or choose another artifact than the one that `helm pull` gets. That one is
-  // still rendered. `spec` is that of a HelmChart or an OCIRepository.
+  // Records the release as unchecked if Flux may refuse the artifact that `helm pull` gets, or
+  // choose another. The pulled chart is still rendered. `spec` belongs to a HelmChart or an
+  // OCIRepository.
   void CheckDownload(const Value& spec) {
     constexpr std::string_view kChartLayer = "application/vnd.cncf.helm.chart.content.v1.tar+gzip";
     if (doc::Member(spec, "verify") != nullptr)
@@ -324,7 +334,8 @@ class ReleasePlanner {
                      chart);
   }
 
-  // `spec` is that of a HelmChart, or of the template for one. `from` holds it.
+  // Finds the chart that `spec` names. `spec` belongs to `from`, which is a HelmChart or a
+  // HelmRelease with a chart template.
   bool LocateFluxChart(const Value& spec, const input::Document& from, ReleasePlan::Chart& chart) {
     const Value reference = FieldAt(spec, {"sourceRef"});
     if (reference.StringAt("kind") == "GitRepository")
@@ -344,7 +355,7 @@ class ReleasePlanner {
     }
     if (!chart.directory.empty() && spec.StringAt("reconcileStrategy") == "Revision")
       chart.build_metadata = kSomeRevision;
-    if (!doc::Items(spec, "valuesFiles").empty())  // the generation of the HelmChart
+    if (!doc::Items(spec, "valuesFiles").empty())  // Flux then appends the HelmChart's generation.
       chart.build_metadata += chart.build_metadata.empty() ? "1" : ".1";
     chart.may_lack_files = IsTrue(FieldAt(spec, {"ignoreMissingValuesFiles"}));
     return std::ranges::all_of(doc::Items(spec, "valuesFiles"), [&](const Value& file) {
@@ -425,7 +436,7 @@ class ReleasePlanner {
     for (const Value& version : doc::Items(helm, "apiVersions")) {
       if (version.is_string()) options.api_versions.emplace_back(version.as_string());
     }
-    std::set<std::string> listed;  // a file counts where it is first listed
+    std::set<std::string> listed;  // A file that is listed twice counts only at its first position.
     for (const Value& file : doc::Items(helm, "valueFiles")) {
       if (file.is_string() && listed.emplace(file.as_string()).second &&
           !AddArgoValuesFile(source, std::string(file.as_string()), chart))
@@ -493,7 +504,8 @@ class ReleasePlanner {
         AddArgoChart(source, std::move(chart));
       return;
     }
-    if (path.empty() && !source.StringAt("ref").empty()) return;  // it only provides values files
+    // This source only provides values files.
+    if (path.empty() && !source.StringAt("ref").empty()) return;
     const std::string directory = index_.LocalDirectory(release_, url, path);
     if (directory.empty() && !RequireInputs(directory)) return;
     if (!ArgoOverridesIn(directory, release_.name()).empty())
@@ -505,7 +517,8 @@ class ReleasePlanner {
   Value spec_;
   GitOpsIndex& index_;
   ReferencedObjects& references_;
-  std::deque<input::Document> sources_;  // of the chart, as they are deployed
+  // The chart's Flux sources, with their variables substituted.
+  std::deque<input::Document> sources_;
   base::Arena arena_;
   ReleasePlan plan_;
 };

@@ -20,7 +20,8 @@ namespace {
 
 using doc::Value;
 
-// The steps of `.a.b`, `index .a 1` or `index .a "b"`. Nothing for any other action.
+// Returns the parameter path in a Go template action of the form `.a.b`, `index .a 1` or `index .a
+// "b"`. Returns nullopt for any other action.
 std::optional<doc::Path> GoParameterPath(std::string_view action) {
   std::vector<std::string_view> words = Split(action, ' ');
   const bool is_index = words.size() > 2 && words.front() == "index";

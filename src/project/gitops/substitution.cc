@@ -21,7 +21,7 @@ namespace {
 using doc::Value;
 constexpr std::size_t kNoPosition = std::string_view::npos;
 
-// `${v:offset:length}`
+// Evaluates `${v:offset:length}`.
 std::optional<std::string> Substring(const std::string& value, std::string_view range) {
   std::size_t offset = 0;
   std::size_t length = kNoPosition;
@@ -32,7 +32,7 @@ std::optional<std::string> Substring(const std::string& value, std::string_view 
   return value.substr(std::min(offset, value.size()), length);
 }
 
-// `${v/from/to}` and `${v//from/to}`
+// Evaluates `${v/from/to}` and `${v//from/to}`.
 std::optional<std::string> Replaced(std::string value, std::string_view argument, bool all) {
   const std::size_t slash = argument.find('/');
   if (slash == 0 || slash == kNoPosition || argument.find_first_of("\\#%$") != kNoPosition)
@@ -46,7 +46,7 @@ std::optional<std::string> Replaced(std::string value, std::string_view argument
   return value;
 }
 
-// `${v#pattern}` and `${v%pattern}`
+// Evaluates `${v#pattern}` and `${v%pattern}`, which remove a prefix or a suffix.
 std::string WithoutAffix(const std::string& value, std::string_view pattern, bool front,
                          bool longest) {
   for (std::size_t i = 0; i <= value.size(); ++i) {
@@ -58,7 +58,8 @@ std::string WithoutAffix(const std::string& value, std::string_view pattern, boo
   return value;
 }
 
-// Returns nothing for an unsupported operator: the value is then unknown.
+// Applies the operator that follows a variable's name. Returns nullopt if the operator is
+// unsupported, so that the value counts as unknown.
 std::optional<std::string> ApplyOperator(const std::string& value, std::string_view text) {
   if (text.empty() || value.empty()) return value;
   const bool doubled = text.size() > 1 && text[0] == text[1];
@@ -90,7 +91,8 @@ std::size_t ClosingBrace(std::string_view text, std::size_t open) {
   return kNoPosition;
 }
 
-// A valid value for a field that cannot hold arbitrary text; nothing for other fields.
+// Returns a placeholder of the right type for a field that cannot hold arbitrary text. Returns
+// nullopt for other fields.
 std::optional<Value> PlaceholderFor(const Value& object, doc::PathView path) {
   using schema::NodeKind;
   const schema::Kind* kind = schema::TypeTable::Builtin().FindKindOf(object);
@@ -119,7 +121,8 @@ std::optional<Value> PlaceholderFor(const Value& object, doc::PathView path) {
   }
 }
 
-// Flux substitutes in keys too. Here they stay as written, because they locate findings.
+// Records the variables in map keys as unresolved. Flux substitutes them too, but here keys stay as
+// written, because findings are located by them.
 void FindVariablesInKeys(const Value& value, doc::Path& path, Substituted& out) {
   constexpr std::size_t kMaxDepth = 200;
   if ((!value.is_map() && !value.is_list()) || path.size() > kMaxDepth) return;
@@ -144,7 +147,8 @@ class Substituter {
     field.path = position.Path();
     const std::optional<Value> placeholder = PlaceholderFor(out_.object, field.path);
     if (scope_.mode == VariableScope::Mode::kTypedFields && !placeholder) {
-      // The API server accepts such an image, but it cannot be pulled: some tool must replace it.
+      // The API server accepts an image with a `${VAR}`, but it cannot be pulled, so some tool must
+      // replace the variable.
       if (field.path.back().key == "image")
         out_.unresolved.push_back({field.path, "the image contains a variable"});
       return std::nullopt;
@@ -157,7 +161,8 @@ class Substituter {
       return placeholder.value_or(doc::MakeString(arena_, text));
     }
     if (text == value.as_string()) return std::nullopt;
-    // Flux substitutes in YAML that it serialised itself, where unnecessary quotes are gone.
+    // The result is parsed as YAML, because Flux substitutes in text that it has serialised itself,
+    // without unnecessary quotes.
     if (yaml::ChooseStyle(value.as_string(), true) == yaml::StringStyle::kPlain) {
       if (const auto parsed = yaml::Parse(text, arena_); parsed.ok()) return *parsed;
     }

@@ -12,8 +12,8 @@
 namespace portcullis::project {
 namespace {
 
-// Whether Helm stopped at `required` or `fail`, at a value that the chart's schema requires, or at
-// one that is absent. Helm tells that only in words.
+// Returns true if Helm stopped for lack of a value: at `required` or `fail`, at a value that the
+// chart's schema requires, or at an absent value. Helm reports that only in its message text.
 bool AsksForValues(std::string_view error) {
   return std::ranges::any_of(
       std::array{"execution error at (", ": missing propert", "nil pointer", "untyped nil",
@@ -25,7 +25,8 @@ std::string AsDeployedBy(const std::string& release, const std::string& text) {
   return release.empty() ? text : "as deployed by " + release + ": " + text;
 }
 
-// Whether the next run would fail alike, as opposed to an outage or a missing tool.
+// Returns true if the next run would fail in the same way, unlike after an outage or with a missing
+// tool.
 bool IsLastingFailure(base::ErrorCode code) {
   using enum base::ErrorCode;
   return code == kRefused || code == kInvalid || code == kSyntax || code == kDuplicate ||
@@ -71,7 +72,8 @@ void ReleaseRenderer::AddUnchecked(const Build& build, const UncheckedReason& ca
   }
 }
 
-// A failure is no error if it may come from something that only this run lacks.
+// Records a failed build. It is only reported as unchecked, not as an error, if the cause may be
+// values that this run does not have.
 void ReleaseRenderer::AddFailure(const Build& build, base::Error error, Output& output) {
   const bool is_refused = error.code == base::ErrorCode::kRefused;
   if (is_refused && build.release.empty() && options_.helm_values.empty() &&
@@ -93,7 +95,8 @@ void ReleaseRenderer::AddFailure(const Build& build, base::Error error, Output& 
     output.errors.push_back(std::move(error));
     return;
   }
-  // The message of Helm or Kustomize may quote a value, so a baseline gets one of these texts.
+  // A baseline gets one of these fixed texts, because the message of Helm or Kustomize may quote a
+  // value.
   UncheckedReason reason = error.code == base::ErrorCode::kForbidden
                                ? UncheckedReason{Gap::kRelease, "unavailable",
                                                  "its chart needs a login, or does not exist"}

@@ -8,7 +8,7 @@
 namespace portcullis::project {
 namespace {
 
-// A URL may hold a password or a token.
+// Returns the URL without its credentials and query, which may hold a password or a token.
 std::string WithoutSecrets(std::string_view url) {
   std::string shown(url.substr(0, url.find('?')));
   const std::size_t host = shown.find("://");
@@ -17,7 +17,8 @@ std::string WithoutSecrets(std::string_view url) {
   return at == std::string::npos || at < host ? shown : shown.erase(host + 3, at - host - 2);
 }
 
-// A target's kind is a regular expression. Kustomize still knows kinds that Kubernetes has removed.
+// Returns true if a patch target's `kind` certainly names a custom resource. The kind may be a
+// regular expression, and Kustomize still knows kinds that Kubernetes has removed.
 bool NamesCustomKind(std::string_view kind) {
   return !kind.empty() && kind.find_first_of(".*+?|[({^$\\") == std::string_view::npos &&
          kind != "PodSecurityPolicy" && schema::TypeTable::Builtin().KindsNamed(kind).empty();
@@ -113,7 +114,8 @@ bool KustomizeBuild::MergesOnlyCustomResources() const {
     }
     for (const PatchFields& patch : graph_.PatchesOf(*one)) {
       if (!patch.body.root.is_map()) continue;
-      // The walk may take the schema from the patch's own kind.
+      // Kustomize may choose the schema by the kind in the patch itself, so that kind must be
+      // custom too.
       const std::string_view own = patch.body.root.StringAt("kind");
       merges =
           NamesCustomKind(patch.target.StringAt("kind")) && (own.empty() || NamesCustomKind(own));

@@ -12,7 +12,8 @@
 namespace portcullis::project {
 namespace {
 
-// `root` stands for that of the kustomization.
+// Returns the kustomization's fields and files as texts, without `resources` and `secret_files`.
+// The fields are taken from `root`, which may be an edited copy of `kustomization.root`.
 std::vector<std::string> TextsOfChanges(const Kustomization& kustomization, const doc::Value& root,
                                         const std::vector<std::string>& secret_files) {
   if (!root.is_map()) return {FileText(kustomization.file)};
@@ -24,7 +25,7 @@ std::vector<std::string> TextsOfChanges(const Kustomization& kustomization, cons
   return texts;
 }
 
-// The host of a URL, and its path without the digits of a version. A query names a revision.
+// Returns the URL without the parts that name a version: the digits in its path, and its query.
 std::string WithoutVersion(std::string_view url) {
   const std::size_t scheme = url.find("://");
   const std::size_t path = std::min(url.find('/', scheme == url.npos ? 0 : scheme + 3), url.size());
@@ -55,7 +56,8 @@ std::vector<std::string> OwnChangesIn(const Kustomization& kustomization) {
   return texts;
 }
 
-// A patch that cannot be read has no fields.
+// Returns true if the patch may set a Secret's data. A patch without fields may be unreadable, so
+// it counts too.
 bool MaySetSecretValues(const PatchFields& patch) {
   if (!MaySelectSecrets(patch.target)) return false;
   if (patch.target.StringAt("kind") == "Secret") return true;

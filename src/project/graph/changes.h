@@ -29,7 +29,7 @@ std::vector<std::string> FormerChangesIn(const Kustomization& kustomization);
 // Also removes the files of those patches from `files`.
 std::string WithoutSecretPatches(const Kustomization& kustomization, std::set<std::string>& files);
 
-// Returns true unless the target of a patch names another kind. It may have no kind, or a pattern.
+// Returns true if a patch's `target` may select a Secret: its kind is Secret, absent or a pattern.
 bool MaySelectSecrets(const doc::Value& target);
 
 // Returns true if an item of `patches`, in a kustomization or a Flux or Argo CD object, targets

@@ -41,13 +41,15 @@ std::vector<std::string> WithAddedComponents(const std::string& directory, const
 
 }  // namespace
 
-// An empty description says that the file holds objects, which outweighs any other.
+// Records the file's role. An empty description means that the file holds manifests, and overrides
+// any other description.
 void Graph::Describe(const std::string& file, std::string_view description) {
   const auto known = descriptions_.emplace(file, description).first;
   if (description.empty()) known->second = {};
 }
 
-// `apply: {file: pod.yaml}`, `assert: {file: ...}` and the like at any depth.
+// Records the roles of the files that a Chainsaw test names at any depth, as in `apply: {file:
+// pod.yaml}` or `assert: {file: ...}`.
 void Graph::ReadChainsaw(const std::string& directory, const Value& value) {
   if (value.is_list()) {
     for (const Value& item : value.as_list()) ReadChainsaw(directory, item);

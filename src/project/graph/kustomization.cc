@@ -24,9 +24,9 @@ using doc::Value;
 struct KustomizeMember {
   enum Holds : std::uint8_t { kData, kParts, kFiles, kPlugins, kCharts, kUnknown };
   std::string_view name;
-  bool changes_objects = true;  // unless it is empty
+  bool changes_objects = true;  // True if the field changes objects whenever it is not empty.
   Holds holds = kData;
-  std::string_view description = {};  // of its files
+  std::string_view description = {};  // The role of the files that the field names.
 };
 
 constexpr std::string_view kPatchFile = "kustomize patch";
@@ -68,7 +68,8 @@ constexpr KustomizeMember kKustomizeMembers[] = {
     {"helmCharts", true, KustomizeMember::kCharts, "Helm values"},
     {"helmChartInflationGenerator", true, KustomizeMember::kCharts, "Helm values"}};
 
-// In lower case, because Kustomize accepts any. Text below every other key may name a file.
+// The keys whose values never name a file. Text below any other key may. They are in lower case,
+// because Kustomize accepts any case.
 constexpr std::string_view kKeysOfData[] = {
     "apiversion", "kind",     "metadata", "name",        "namespace", "annotations",  "labels",
     "options",    "literals", "behavior", "type",        "version",   "patch",        "jsonop",
@@ -94,8 +95,9 @@ bool IsHttpUrl(std::string_view name) {
   return (start == "http:" || start == "https:") && name.find('\n') == std::string_view::npos;
 }
 
-// Kustomize clones these even if such a directory exists: `SCHEME://...`, `USER@HOST:PATH` and
-// `github.com/PATH`, each also after `git::`.
+// Returns true if Kustomize clones this resource with git, even if a directory of that name exists.
+// The forms are `SCHEME://...`, `USER@HOST:PATH` and `github.com/PATH`, each optionally after
+// `git::`.
 bool IsCloned(std::string_view name) {
   const std::string text = go::ToLower(name);
   const std::size_t at = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-");
@@ -116,12 +118,14 @@ class KustomizationParser {
     const std::vector<input::Document> documents = ReadValues(file, arena_);
     if (!documents.empty()) {
       out_.document = documents.front();
-    } else if (!file.text) {  // Kustomize accepts a repeated key
+    } else if (!file.text) {  // The file may have a repeated key, which Kustomize accepts.
       out_.document.root = yaml::Parse(FileText(file.path), arena_).value_or(Value::Null());
       out_.is_opaque = true;
     }
     if (!out_.document.root.is_map()) {
-      out_.changes_objects = out_.is_opaque = true;  // building it reports the mistake
+      // The kustomization is malformed. These flags get it built, so that Kustomize reports the
+      // mistake.
+      out_.changes_objects = out_.is_opaque = true;
       return std::move(out_);
     }
     doc::MapBuilder root;
@@ -178,7 +182,8 @@ class KustomizationParser {
     }
   }
 
-  // `key` is the nearest one above the value, in lower case.
+  // Records the files and URLs that `value` names. `key` is the nearest key above the value, in
+  // lower case.
   void AddFiles(const Value& value, std::string_view key, std::string_view description) {
     if (std::ranges::count(kKeysOfData, key) != 0) return;
     if (value.is_list()) {
@@ -241,7 +246,8 @@ class PatchCollector {
   std::vector<PatchFields> Take() { return std::move(patches_); }
 
  private:
-  // Kustomize takes either a file name or the YAML itself in several places.
+  // Returns true if the text is inline YAML rather than a file name. Kustomize accepts either in
+  // several fields.
   static bool IsInline(std::string_view text) {
     return text.find_first_of(":\n") != std::string_view::npos;
   }
@@ -262,7 +268,7 @@ class PatchCollector {
     const std::string_view text =
         item.is_string() ? item.as_string() : item.StringAt("patch", item.StringAt("path"));
     std::vector<input::Document> documents = Load(text, directory);
-    // One that cannot be read counts as a merge that sets nothing.
+    // A patch that cannot be read counts as a merge patch that sets nothing.
     if (documents.empty()) documents.emplace_back().root = Value::EmptyMap();
     const Value target = FieldAt(item, {"target"});
     for (const input::Document& document : documents) {
@@ -322,7 +328,7 @@ class PatchCollector {
       }
     }
     if (!is_understood) patches_.push_back({Value::Null(), {{"", Value::Null()}}});
-    // It may point a release, or that release's children, at any path.
+    // An unknown transformer may point a release, or that release's children, at any path.
     if (may_redirect)
       patches_.push_back(
           {Value::Null(), {{"/spec/path", Value::Null()}, {"/spec/patches", Value::Null()}}});
@@ -337,7 +343,7 @@ class PatchCollector {
 std::vector<std::string> SecretFilesOf(const Kustomization& kustomization) {
   std::vector<std::string> files;
   const auto add = [&](const Value& name) {
-    // It is PATH or KEY=PATH.
+    // An entry has the form PATH or KEY=PATH.
     if (name.is_string())
       files.push_back(JoinPath(kustomization.directory,
                                name.as_string().substr(name.as_string().find('=') + 1)));
@@ -386,7 +392,7 @@ std::vector<input::Document> ReadValues(const input::InputFile& file, base::Aren
   if (!file.text && !IsFile(file.path)) return documents;
   input::DocumentStream stream({file}, {.shape = input::Shape::kValues, .arena = &arena});
   for (input::Document document; stream.Next(&document);) {
-    document.file = document.input;  // other names die with the stream
+    document.file = document.input;  // Any other name would dangle once the stream is destroyed.
     documents.push_back(document);
   }
   return documents;

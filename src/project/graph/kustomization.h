@@ -49,7 +49,8 @@ struct Kustomization {
   std::vector<std::string> components;  // only the components
   std::vector<std::string> plugins;     // the directories whose objects configure plugins
   std::vector<File> files;              // the patch, data and configuration files
-  std::vector<std::string> env_files;   // those of `files` that generators read as KEY=VALUE lines
+  // The entries of `files` that generators read as KEY=VALUE lines.
+  std::vector<std::string> env_files;
   std::vector<std::string> urls;
 
   // True if the kustomization changes or generates objects, rather than only listing them.

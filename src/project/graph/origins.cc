@@ -17,7 +17,8 @@ namespace {
 
 using doc::Value;
 
-// As much of `path` in `from` as `to` has too. List items are found by their keys.
+// Translates `path` from the document `from` to the document `to`, and returns as much of it as
+// exists there. List items are matched by keys such as `name`.
 doc::Path SamePathIn(const Value& to, const Value& from, doc::PathView path) {
   if (path.empty()) return {};
   doc::PathStep step = path.front();
@@ -41,7 +42,8 @@ doc::Path SamePathIn(const Value& to, const Value& from, doc::PathView path) {
   return out;
 }
 
-// Where a patch has the field, if it does. An operation without a value stands for itself.
+// Returns the path within a patch at which it sets the field, or nullopt if it does not. For a JSON
+// Patch operation without a value, such as `remove`, the path leads into that operation.
 std::optional<doc::Path> PathInPatch(const Value& patch, const Value& object, doc::PathView path) {
   if (!patch.is_list()) {
     doc::Path found = SamePathIn(patch, object, path);
@@ -70,7 +72,8 @@ std::optional<doc::Path> PathInPatch(const Value& patch, const Value& object, do
 
 using NodeTest = std::function<bool(const doc::Path&, const Value&)>;
 
-// Extends `path` to the first value that fits.
+// Searches `value` depth first, and extends `path` to the first node that `fits` accepts. Returns
+// false if there is none.
 bool FindNode(const Value& value, const NodeTest& fits, doc::Path& path) {
   if (!path.empty() && fits(path, value)) return true;
   for (std::size_t i = 0; (value.is_map() || value.is_list()) && i < value.size(); ++i) {
@@ -83,7 +86,8 @@ bool FindNode(const Value& value, const NodeTest& fits, doc::Path& path) {
   return false;
 }
 
-// Whether a member of a kustomization or release other than a patch gives the field this value.
+// Returns true if the setting `given`, at `at` in a kustomization or release, gives the field this
+// value. It covers settings other than patches, such as `images` or `namespace`.
 bool IsSetter(const doc::Path& at, const Value& given, const std::string& field,
               const Value& value) {
   const auto is_under = [&at](const char* key) {
@@ -143,14 +147,15 @@ const std::vector<Origins::Source>& Origins::SourcesIn(const std::string& path) 
   if (IsFile(path) && (input::HasManifestExtension(path) || graph_.IsListed(path))) {
     input::DocumentStream stream({{.path = path, .kustomized = true}}, {.arena = &arena_});
     for (input::Document one; stream.Next(&one);) {
-      one.file = one.input;  // other names die with the stream
+      one.file = one.input;  // Any other name would dangle once the stream is destroyed.
       sources.push_back(
           {one, one.kind, std::string(one.name()), std::string(one.namespace_name())});
     }
   }
   for (const std::string& entry : graph_.EntriesOf(path))
     std::ranges::copy(SourcesIn(entry), std::back_inserter(sources));
-  // A component changes all objects of the kustomization that uses it.
+  // A Component is not applied here, but with the kustomization that uses it, because it changes
+  // all objects of that kustomization.
   if (graph_.IsBuildable(path)) Apply(*graph_.KustomizationIn(path), sources);
   return known->second = std::move(sources);
 }
@@ -164,7 +169,8 @@ void Origins::LoadSources(const input::Document& object, Build& build) {
     std::ranges::copy(SourcesIn(part), std::back_inserter(sources));
   Apply(edits, sources);
   build.sources.emplace();
-  // Some kinds keep their names, and a release may replace a prefix.
+  // Each source is also indexed by its original name and by its kind alone, because Kustomize does
+  // not rename some kinds, and a release may replace a prefix.
   for (const Source& source : sources) {
     for (const std::string& name :
          std::set{source.name, std::string(source.document.name()), std::string()})
@@ -206,7 +212,8 @@ const Origins::Source* Origins::SourceOf(const input::Document& object, Build& b
       if (fits && (best == nullptr || rank(at->second) > rank(*best))) best = &at->second;
     }
   }
-  // However it got its name, it is the only one of its kind unless the build takes in others.
+  // If no name matches, the only source of this kind is the origin, unless the build may take in
+  // objects from elsewhere.
   if (best == nullptr && build.sources->count(kind) == 1 &&
       KustomizeBuild(graph_, SourcePath(object.input), build.edits).IsSelfContained())
     return &build.sources->find(kind)->second;
@@ -241,7 +248,7 @@ std::optional<base::SourceSpan> Origins::Locate(const input::Document& object, d
       span.file = ShownPath(span.file);
     return span;
   };
-  // A field that is absent is compared as null, as a patch removes it.
+  // An absent field is compared as null, because a patch removes a field by setting it to null.
   const std::size_t present = SamePathIn(object.written, object.written, path).size();
   const bool is_absent = present < path.size();
   path = path.first(present + (is_absent ? 1 : 0));
@@ -255,7 +262,8 @@ std::optional<base::SourceSpan> Origins::Locate(const input::Document& object, d
   if (path.empty() ||
       (own.size() == present && (is_absent || is_value(source->document.written, own))))
     return shown(source->document.Locate(own));
-  // First whatever has the very value, and then the last patch that has a part in it.
+  // The first pass looks for a setting or patch with exactly this value. The second takes the last
+  // patch that touches the field.
   for (const bool is_exact : {true, false}) {
     for (const Kustomization* layer : std::views::reverse(source->layers)) {
       const input::Document& holder = layer->file.empty() ? build->second.release : layer->document;

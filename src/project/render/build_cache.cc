@@ -24,12 +24,13 @@
 namespace portcullis::project {
 namespace {
 
-// Change it when the same inputs are built differently.
+// This version is part of every cache key. Change it whenever Portcullis starts to build the same
+// inputs differently.
 constexpr std::string_view kBuildFormat = "4";
 
 constexpr std::string_view kUnrestrictedFlag = "--load-restrictor=LoadRestrictionsNone";
 
-// The first file of this name in PATH.
+// Returns the first file of this name in the directories of PATH, or an empty string.
 std::string FindProgram(const std::string& name) {
   const std::string directories = EnvironmentValue("PATH");
   for (const std::string_view directory : Split(directories, ':')) {
@@ -38,7 +39,7 @@ std::string FindProgram(const std::string& name) {
   return {};
 }
 
-// The length keeps the parts of a key apart, whatever they contain.
+// Appends a part to a cache key. The length prefix keeps the parts distinct, whatever they contain.
 void AddToKey(std::string& key, std::string_view part) {
   key.append(std::to_string(part.size())).append(":").append(part);
 }
@@ -48,7 +49,8 @@ bool IsCacheableFlag(const std::string& flag) {
   return flag == kUnrestrictedFlag || flag == "--enable-helm";
 }
 
-// Before version 5, Kustomize takes the value for a line without `=` from the environment.
+// Returns true if the env file has a line without `=`. Before version 5, Kustomize takes the value
+// for such a line from the environment.
 bool NamesEnvironmentVariable(const std::string& env_file) {
   const std::string text = FileText(env_file);
   return std::ranges::any_of(Split(text, '\n'), [](std::string_view line) {
@@ -71,7 +73,7 @@ base::Result<std::string> ReadOrRun(Cache& cache, SharedBuilds* shared,
     return std::move(entry->text);
   }
   auto text = run();
-  // A file may have changed while the program ran.
+  // The key is computed again, because a file may have changed while the program ran.
   if (text.ok() && key == key_of()) cache.Write(key, *text);
   return text;
 }
@@ -91,7 +93,7 @@ base::Result<std::string> RunHelmUnlessRefused(const std::string& key, const std
   lock.unlock();
   auto text = RunHelmTemplate(chart, options);
   if (text.ok() || key.empty() || text.error().code != base::ErrorCode::kIo) return text;
-  // A message with a path in it would be wrong for another checkout.
+  // An error that names a path is not remembered, because it would be wrong for another checkout.
   const auto is_named = [&](const std::string& path) {
     return text.error().message.find(path) != std::string::npos;
   };
@@ -130,7 +132,8 @@ std::optional<std::string> BuildCache::DigestOf(const std::string& file) {
   return digests_[state] = functions::Sha256(*bytes).view();
 }
 
-// The digest tells wrapper scripts apart, and the version what they run.
+// The file's digest tells wrapper scripts apart, and the printed version identifies the program
+// that a wrapper runs.
 std::string BuildCache::IdentityOf(const std::vector<std::string>& version_command) {
   const auto version = RunTool(version_command);
   if (!version.ok()) return {};
@@ -164,7 +167,7 @@ std::string BuildCache::KeyOfBuild(const KustomizeBuild& build, const std::strin
     if (one->is_opaque || !one->urls.empty() ||
         std::ranges::any_of(one->env_files, NamesEnvironmentVariable))
       return {};
-    // Its file may have changed since it was parsed.
+    // The key includes the parsed text, because the file may have changed since it was parsed.
     AddToKey(key, one->document.source.text());
   }
   for (const std::string& path : build.paths()) {
@@ -197,7 +200,8 @@ std::string BuildCache::KeyOfChart(const std::string& chart, const HelmOptions& 
     if (!add_file(file.substr(chart.size()), file)) return {};
   }
   for (const std::string& file : options.values_files) {
-    // Helm reads the flag as CSV, so such a name would stand for other files.
+    // Helm reads --values as CSV, so a name with a comma, quote or newline would refer to other
+    // files.
     if (file.find_first_of(",\"\n") != std::string::npos || !add_file("--values", file)) return {};
   }
   for (const std::string& values : options.values) AddToKey(key, "values " + values);

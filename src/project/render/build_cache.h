@@ -67,7 +67,7 @@ class BuildCache {
                                               bool with_hooks);
 
  private:
-  // These return the cache key, or an empty string if the output cannot be cached.
+  // These functions return the cache key, or an empty string if the output cannot be cached.
   std::string KeyOfBuild(const KustomizeBuild& build, const std::string& root,
                          const std::string& edits, const std::vector<std::string>& flags);
   std::string KeyOfChart(const std::string& chart, const HelmOptions& options);

@@ -15,7 +15,8 @@
 namespace portcullis::project {
 namespace {
 
-// For each name: the repositories and versions, of which aliases can give it several.
+// Maps a dependency's name to its repositories and versions. With aliases, one name can have
+// several.
 using DependencySources = std::map<std::string, std::set<std::string>>;
 
 DependencySources SourcesOfDependencies(const HelmChart& chart, bool with_lock) {
@@ -70,7 +71,8 @@ class DependencyComparison {
     return names;
   }
 
-  // The archive of a local chart also holds that chart's own dependencies.
+  // Returns true if a `file://` dependency has changed. Its own dependencies count too, because its
+  // archive contains them.
   bool HasLocalChange(const doc::Value& dependency, const std::string& directory,
                       std::set<std::string>& seen) {
     constexpr std::string_view kFile = "file://";

@@ -23,7 +23,7 @@
 namespace portcullis::project {
 namespace {
 
-// The quoted text after each `key`.
+// Returns the quoted text after each occurrence of `key`.
 std::vector<std::string_view> QuotedAfter(std::string_view text, std::string_view key) {
   std::vector<std::string_view> found;
   for (std::size_t at = text.find(key); at != std::string_view::npos; at = text.find(key)) {
@@ -35,12 +35,13 @@ std::vector<std::string_view> QuotedAfter(std::string_view text, std::string_vie
   return found;
 }
 
-// The literal arguments of `.APIVersions.Has`, as parts of `text` in their order.
+// Returns the literal arguments of `.APIVersions.Has`, in order, as views into `text`.
 std::vector<std::string_view> AskedApis(std::string_view text) {
   return QuotedAfter(text, ".APIVersions.Has");
 }
 
-// A packaged subchart is added as the directory NAME.tgz.d. Helm ignores links in an archive.
+// Adds a file to `files`. A packaged subchart is unpacked as the directory NAME.tgz.d, without its
+// links, which Helm ignores too.
 void AddChartFile(const std::string& path, std::string text, ChartFiles& files, int depth = 0) {
   constexpr std::size_t kBlock = 512;
   constexpr std::size_t kLargest = std::size_t{100} << 20;  // Helm's limit
@@ -132,7 +133,8 @@ void AddValuesSchema(std::string_view text, ChartFeatures& features) {
   base::Arena arena;
   if (const auto schema = json::Parse(text, arena); schema.ok())
     return AddSchemaReferences(*schema, features);
-  // Helm may still be able to read it, and must not download anything unasked.
+  // Helm may still be able to parse this schema, so its URLs are found in the text. Helm must not
+  // download anything that the user has not allowed.
   features.has_external_schema = true;
   for (const std::string_view reference : QuotedAfter(text, "\"$ref\"")) {
     if (reference.starts_with("http"))

@@ -27,7 +27,7 @@ bool IsLoopbackRegistry(std::string_view url) {
   return url.starts_with("oci://localhost:") || url.starts_with("oci://127.0.0.1:");
 }
 
-// The only entry of a directory, which is how `helm pull --untar` leaves a chart.
+// Returns the subdirectory into which `helm pull --untar` has unpacked a chart, or an empty string.
 std::string UnpackedChart(const std::string& directory) {
   for (const std::string& entry : VisibleEntriesOf(directory)) {
     if (Exists(entry + "/Chart.yaml")) return entry;
@@ -40,7 +40,7 @@ base::Result<std::string> RunHelmDownload(const std::vector<std::string>& words)
                  {.deadline = std::chrono::steady_clock::now() + std::chrono::minutes(5)});
 }
 
-// The names under which `helm repo add` has stored this URL.
+// Returns the names under which `helm repo add` has stored this URL.
 std::vector<std::string> HelmNamesOf(std::string_view url) {
   const auto trimmed = [](std::string_view text) {
     return text.substr(0, text.find_last_not_of('/') + 1);
@@ -74,8 +74,9 @@ base::Result<std::string> RunHelmPull(const ChartReference& chart, const std::st
   }
   auto pulled = pull("--repo=" + chart.repository, chart.name);
   if (pulled.ok()) return pulled;
-  // Helm uses a stored login only for NAME/CHART, which it looks up in a cached index. The user's
-  // copy of that index may be old or missing, and is not ours to change.
+  // The pull is retried as NAME/CHART, the only form for which Helm uses a stored login. That form
+  // needs a cached index, which is downloaded to a private directory: the user's copy may be old or
+  // missing, and must not be changed.
   const std::string cache = "--repository-cache=" + directory + "/.indexes";
   for (const std::string& name : HelmNamesOf(chart.repository)) {
     if (!RunHelmDownload({"helm", "repo", "update", cache, "--", name}).ok()) continue;
@@ -85,7 +86,8 @@ base::Result<std::string> RunHelmPull(const ChartReference& chart, const std::st
   return pulled;
 }
 
-// The dependencies that `charts/` lacks, with the versions of the lock file.
+// Returns the dependencies that `charts/` lacks. A version range is replaced by the lock file's
+// version.
 std::vector<Value> MissingDependencies(const std::string& directory, Graph& graph) {
   std::set<std::string, std::less<>> present;
   for (const std::string& entry : VisibleEntriesOf(directory + "/charts")) {
@@ -105,7 +107,8 @@ std::vector<Value> MissingDependencies(const std::string& directory, Graph& grap
   return missing;
 }
 
-// Helm gives a chart its alias only if its version fits the dependency's range.
+// Writes a stub chart for a dependency that was not downloaded. Its version is taken from the
+// dependency's range, because Helm applies an alias only if the version fits.
 base::Result<void> WriteStandIn(const Value& dependency, const std::string& directory) {
   std::string_view range = dependency.StringAt("version");
   range.remove_prefix(std::min(range.find_first_not_of("^~>= "), range.size()));
@@ -121,7 +124,8 @@ base::Result<void> WriteStandIn(const Value& dependency, const std::string& dire
                           "kind: " + std::string(ChartStore::kStandInMark) + "\n");
 }
 
-// Helm lets templates read `.git` like any other file. `git` is such a path in the chart.
+// Returns true if the chart's .helmignore certainly excludes `git`, the path of a `.git` in the
+// chart. Otherwise Helm lets templates read it like any other file.
 bool IsGitIgnoredByHelm(const std::string& chart, const std::string& git) {
   const std::string rules = FileText(chart + "/.helmignore");
   bool is_ignored = false;
@@ -133,7 +137,8 @@ bool IsGitIgnoredByHelm(const std::string& chart, const std::string& git) {
   return is_ignored;
 }
 
-// Keeps the run from writing its output over a file that only Helm reads.
+// Records the chart's files as read, so that the run does not write its output over a file that
+// only Helm reads.
 void NoteChartRead(const std::string& chart) {
   for (const std::string& file : ListChart(chart).files) base::NoteRead(file);
 }
@@ -210,7 +215,8 @@ base::Result<std::string> ChartStore::Pull(const ChartReference& chart,
   if (!pulled.ok() && plain_http != chart.plain_http) pulled = RunHelmPull(chart, directory, true);
   const bool is_refused = !pulled.ok() && pulled.error().code == base::ErrorCode::kIo &&
                           IsRefusedByRepository(chart, plain_http);
-  // The repository answers now. Helm may have a login, and may have met an outage before.
+  // The repository is reachable now, so the pull is retried. The first attempt may have hit an
+  // outage, and Helm may have a login that the probe lacks.
   if (is_refused) pulled = RunHelmPull(chart, directory, plain_http);
   std::string found = UnpackedChart(directory);
   if (!pulled.ok() || found.empty()) {
@@ -269,7 +275,8 @@ base::Result<void> ChartStore::CopyWithDependencies(const std::string& chart,
   if (depth > kDeepest)
     return base::Error(base::ErrorCode::kResourceLimit, "its dependencies form a cycle");
   PC_TRY(CopyChart(chart, copy));
-  std::set<std::string> added;  // aliases share one copy
+  // The dependencies copied so far. Aliases of one chart share a copy.
+  std::set<std::string> added;
   for (const Value& dependency : MissingDependencies(chart, graph_)) {
     auto located = Locate(dependency, chart);
     if (stands_in && !located.ok() && located.error().code == base::ErrorCode::kUnsupported) {
@@ -283,7 +290,8 @@ base::Result<void> ChartStore::CopyWithDependencies(const std::string& chart,
     PC_TRY(CopyWithDependencies(source, copy + "/charts/dependency" + std::to_string(added.size()),
                                 depth + 1, stands_in));
   }
-  // Flux and Argo CD add dependencies whatever this file says about `charts/`.
+  // Rules for `charts/` are removed from .helmignore, because Flux and Argo CD add dependencies
+  // regardless of them.
   if (!added.empty()) {
     std::string kept;
     const std::string rules = FileText(copy + "/.helmignore");

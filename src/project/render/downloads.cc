@@ -18,8 +18,8 @@
 namespace portcullis::project {
 namespace {
 
-// The status is 0 if there was no answer. `named` is the URL that the repository names, which alone
-// may lead to a loopback address.
+// Requests `url`, and returns a response with status 0 if there was no answer. `named` is the URL
+// that the user's repository names. Only its host may be a loopback address.
 net::HttpResponse AskServer(const std::string& url, const std::string& named,
                             std::vector<std::string> headers = {}) {
   constexpr std::size_t kLargestIndex = std::size_t{64} << 20;
@@ -39,7 +39,8 @@ net::HttpResponse AskServer(const std::string& url, const std::string& named,
   return response.ok() ? std::move(*response) : net::HttpResponse();
 }
 
-// Some servers answer 403 with Retry-After when a client has sent too many requests.
+// Returns true if the response is a permanent refusal. A response with Retry-After is not, because
+// some servers answer 403 when a client has sent too many requests.
 bool IsRefusal(const net::HttpResponse& response) {
   constexpr int kStatuses[] = {401, 403, 404, 410};
   return std::ranges::count(kStatuses, response.status) != 0 && !response.has_retry_after;
@@ -49,7 +50,8 @@ std::string WithoutLastSlashes(const std::string& url) {
   return url.substr(0, url.find_last_not_of('/') + 1);
 }
 
-// Helm takes `v1.2.3+build` for `1.2.3`.
+// Returns the version without a leading `v` and build metadata, because Helm accepts `v1.2.3+build`
+// for `1.2.3`.
 std::string_view BareVersion(std::string_view version) {
   if (version.starts_with('v')) version.remove_prefix(1);
   return version.substr(0, version.find('+'));
@@ -64,7 +66,7 @@ bool IsRefusedByIndex(const ChartReference& chart) {
   const doc::Value entries = doc::FieldAt(index, {"entries"});
   if (!entries.is_map()) return false;  // such as the error page of a proxy
   for (const doc::Value& entry : doc::Items(entries, chart.name)) {
-    // For a range, the newest version stands for the one that Helm chooses.
+    // For a version range, the newest version is tested in place of the one that Helm chooses.
     if (IsExactVersion(chart.version) &&
         BareVersion(entry.StringAt("version")) != BareVersion(chart.version))
       continue;
@@ -77,7 +79,7 @@ bool IsRefusedByIndex(const ChartReference& chart) {
   return true;
 }
 
-// The URL of the chart's manifest, or of its list of tags if the version may be a range.
+// Returns the URL of the chart's manifest, or of its list of tags if the version may be a range.
 std::string RegistryUrlOf(const ChartReference& chart, const registry::ImageName& image,
                           bool plain_http) {
   const std::string url =
@@ -94,7 +96,7 @@ bool IsRefusedByRegistry(const ChartReference& chart, bool plain_http) {
   const std::string name = WithoutLastSlashes(chart.repository.substr(kScheme.size())) +
                            (chart.name.empty() ? "" : "/" + chart.name);
   const auto image = registry::ParseImageName(name);
-  // The name of an image may imply Docker Hub, but that of a chart begins with its host.
+  // An image name without a host implies Docker Hub, but a chart's name must begin with its host.
   if (!image.ok() || (image->host == registry::kDockerHub && !name.starts_with("docker.io/")))
     return false;
   const std::string url = RegistryUrlOf(chart, *image, plain_http);

@@ -41,7 +41,8 @@ base::Result<fs::path> MirrorDirectory(const fs::path& directory, const fs::path
   return mirrored(directory);
 }
 
-// Kustomize reports a file that only looks like a manifest.
+// Returns true for a YAML file that is or looks like a manifest. A broken manifest is included, so
+// that Kustomize reports it.
 bool IsYamlManifest(const std::string& file) {
   if (!file.ends_with(".yaml") && !file.ends_with(".yml")) return false;
   const auto text = input::ReadWhole({.path = file});
@@ -50,7 +51,8 @@ bool IsYamlManifest(const std::string& file) {
          input::DocumentStream({input::TextInput(file, *text)}).Next(&first);
 }
 
-// The resources of a generated kustomization.
+// Adds the manifests and kustomizations below `directory` to `list`, as the `resources` of a
+// generated kustomization.
 void ListManifests(Graph& graph, const std::string& root, const std::string& directory,
                    doc::ListBuilder& list, base::Arena& arena) {
   for (const std::string& entry : graph.EntriesOf(directory)) {
@@ -62,7 +64,8 @@ void ListManifests(Graph& graph, const std::string& root, const std::string& dir
   }
 }
 
-// A tag and a digest replace each other.
+// Merges `image` into `old`, an item of a kustomization's `images`. A new tag or digest replaces
+// both the old tag and the old digest.
 Value MergeImage(const Value& old, const Value& image, base::Arena& arena) {
   doc::MapBuilder out(old);
   if (!image.StringAt("newTag").empty() || !image.StringAt("digest").empty()) {
@@ -83,7 +86,8 @@ Value WithoutMissingComponents(const Value& edits, const fs::path& directory, ba
   return doc::WithEntry(arena, edits, "components", found.Build(arena));
 }
 
-// Lists are extended, and an item replaces one of the same name.
+// Returns the kustomization with `edits` merged in. Lists are extended, and an item replaces an
+// existing item of the same name.
 Value EditKustomization(const Value& kustomization, const Value& edits, base::Arena& arena) {
   doc::MapBuilder out(kustomization);
   for (const auto& [key, value] : edits.as_map()) {
@@ -112,7 +116,8 @@ Value EditKustomization(const Value& kustomization, const Value& edits, base::Ar
   return out.Build(arena);
 }
 
-// `directory` is a copy of `original`, or holds Helm's output if that is empty.
+// Writes the edited kustomization into `directory` and builds it. `directory` is a copy of
+// `original`, or holds Helm's output if `original` is empty.
 base::Result<std::string> BuildInPlace(Graph& graph, const std::string& original,
                                        const fs::path& directory, const std::string& edits,
                                        std::span<const std::string> flags) {
@@ -132,7 +137,8 @@ base::Result<std::string> BuildInPlace(Graph& graph, const std::string& original
   if (changes.Find(kOptionalComponents) != nullptr)
     changes = WithoutMissingComponents(changes, directory, arena);
   std::error_code error;
-  // One of them may be a link into the checkout.
+  // The kustomization files are removed rather than overwritten, because one may be a link into the
+  // checkout.
   for (const std::string_view name : kKustomizationNames) fs::remove(directory / name, error);
   kustomization = EditKustomization(kustomization, changes, arena);
   if (KustomizeBuild(graph, original, edits).MergesOnlyCustomResources()) {

@@ -16,14 +16,16 @@
 namespace portcullis::project {
 namespace {
 
-// The kind alone decides, because templates often compute the API version.
+// Returns true for the kind of a policy, binding or exception. The API version is ignored, because
+// templates often compute it.
 bool IsKindOfPolicy(std::string_view kind) {
   // The last test is for ValidatingPolicy and the other kinds of policies.kyverno.io.
   return input::IsPolicyRole(input::RoleOf("admissionregistration.k8s.io/v1", kind)) ||
          input::IsPolicyRole(input::RoleOf("kyverno.io/v1", kind)) || kind.ends_with("ingPolicy");
 }
 
-// A template that names no kind may compute one, so it counts if it rendered nothing.
+// Returns true if the template `text` has a policy that its rendered `output` lacks. A template
+// that names no kind may compute one, so it counts if it rendered nothing.
 bool HasIdlePolicies(const std::string& file, std::string_view text, std::string_view output) {
   if (FileNameOf(file).starts_with('_') || FileNameOf(file).starts_with('.') ||
       file.ends_with("NOTES.txt"))

@@ -54,7 +54,8 @@ void Cache::Open() {
   std::error_code error;
   directory_ = fs::absolute(directory_, error).string();
   fs::create_directories(directory_, error);
-  // Whoever can write one decides what a run checks.
+  // The directory must belong to the current user, because whoever can write a cache entry decides
+  // what a run checks.
   struct stat status = {};
   if (::stat(directory_.c_str(), &status) != 0 || status.st_uid != ::geteuid()) {
     directory_.clear();
@@ -66,7 +67,7 @@ void Cache::Open() {
     const bool is_entry =
         (at->path().filename().string() + ".").find_first_not_of("0123456789abcdef") ==
         kDigestLength;
-    // Earlier releases did not encrypt.
+    // Earlier Portcullis versions stored these entries unencrypted, so such entries are deleted.
     const bool is_exposed = is_encrypted_ && !at->path().has_extension();
     std::error_code ignored;
     if (is_entry && (is_exposed || AgeOf(at->path()) > std::chrono::days(30)))
@@ -81,7 +82,7 @@ std::string Cache::PathOf(std::string_view key) {
          std::string(functions::Sha256(key).view()).append(is_encrypted_ ? kEncryptedSuffix : "");
 }
 
-// A plain entry begins with the digest of its text.
+// An unencrypted entry begins with the digest of its text, which reveals a damaged entry.
 std::optional<Cache::Entry> Cache::Read(std::string_view key) {
   const std::string path = PathOf(key);
   if (path.empty()) return std::nullopt;

@@ -17,7 +17,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// 0 if there is no such file.
+// Returns the file's `st_mode`, or 0 if there is no such file.
 mode_t TypeOf(const std::string& path, bool follows_links = true) {
   struct stat status = {};
   return (follows_links ? ::stat : ::lstat)(path.c_str(), &status) == 0 ? status.st_mode : 0;
@@ -39,7 +39,7 @@ std::string AbsolutePath(const std::string& path) {
     return (known->second == "/" ? "" : known->second) + "/" + std::string(name);
   }
   const fs::path out = fs::weakly_canonical(path.empty() ? "." : path, error);
-  // Of a path that does not exist only the front is without links.
+  // If the path does not exist, links are resolved only in its leading part that does.
   return fs::absolute(error ? fs::path(path) : out, error).lexically_normal().string();
 }
 

@@ -58,8 +58,9 @@ std::vector<std::string> VisibleEntriesOf(const std::string& directory);
 std::vector<std::string> VisibleFilesBelow(const std::string& directory);
 
 // Makes relative paths such as `../base` work in a copy of `directory` that is at `prefix +
-// directory`. For that it links to the other entries of each parent, up to and including `top`.
-// All three paths are absolute. Whoever needs a link that could not be made reports it as missing.
+// directory`. To do so, it links to the other entries of each parent, up to and including `top`.
+// All three paths are absolute. A link that cannot be made is skipped, and the code that needs it
+// later reports a missing file.
 void LinkSurroundings(const std::string& directory, const std::string& top,
                       const std::string& prefix);
 
