@@ -145,11 +145,10 @@ bool HoldsFluxVariable(const InvalidField& invalid, const input::Document& objec
                         field.starts_with("/metadata/labels/kubernetes.io/metadata.name/")) ||
                        (object.kind == "Job" && field.find("/labels/") != std::string::npos &&
                         field.ends_with("/job-name/"));
+  if (is_copy) return object.name().find("${") != std::string_view::npos;
   const Value* value = doc::Lookup(object.root, invalid.path);
-  const std::string_view text = is_copy                                  ? object.name()
-                                : value != nullptr && value->is_string() ? value->as_string()
-                                                                         : "";
-  return text.find("${") != std::string_view::npos;
+  return value != nullptr && value->is_string() &&
+         value->as_string().find("${") != std::string_view::npos;
 }
 
 // Returns true for a file name such as `job.tmpl.yaml`, which suggests a template for envsubst or a

@@ -153,8 +153,8 @@ std::string IgnoreLineFor(const std::string& path) {
 
 }  // namespace
 
-base::Result<void> Checkout::Open(const std::string& revision, const std::string& folder) {
-  PC_ASSIGN(repository_, RepositoryWith(folder));
+base::Result<void> Checkout::Open(const std::string& revision, const std::string& directory) {
+  PC_ASSIGN(repository_, RepositoryWith(directory));
   PC_ASSIGN(commit_, CommitOf(revision, repository_));
   revision_ = revision;
   PC_ASSIGN(prefix_, directory_.Path());

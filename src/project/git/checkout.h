@@ -19,8 +19,8 @@ namespace portcullis::project {
 
 class Checkout {
  public:
-  // `folder` is any directory of the repository.
-  base::Result<void> Open(const std::string& revision, const std::string& folder);
+  // `directory` is any directory of the repository.
+  base::Result<void> Open(const std::string& revision, const std::string& directory);
   // Adds today's files that Git ignores, and other repositories that lie in the working tree.
   // `withheld` has the absolute paths of those to leave out.
   base::Result<void> AddUnversionedFiles(const PathSet& withheld) const;

@@ -139,8 +139,8 @@ class PreparedChart {
     Rendering out{std::move(*installed)};
     out.lacks_dependency = lacks_dependency_;
     out.unrendered_policies = unrendered_policies_;
-    if (may_lack_apis && !lacks_dependency_) out.unchecked = WhatOtherApisAdd(out.texts);
-    if (!features_.tells_upgrades || !chart_.is_upgraded) return out;
+    if (may_lack_apis && !lacks_dependency_) out.unchecked = WhyOtherApisMayAddObjects(out.texts);
+    if (!features_.checks_install_or_upgrade || !chart_.is_upgraded) return out;
     HelmOptions upgrade = options_;
     upgrade.flags.emplace_back("--is-upgrade");
     if (const auto texts = RenderWith(upgrade); texts.ok()) {
@@ -240,7 +240,7 @@ class PreparedChart {
 
   // Returns a reason if the chart may render more objects when the unknown APIs are served. Those
   // objects are not checked, because the cluster may well lack the APIs.
-  std::vector<UncheckedReason> WhatOtherApisAdd(const std::vector<RenderedText>& texts) {
+  std::vector<UncheckedReason> WhyOtherApisMayAddObjects(const std::vector<RenderedText>& texts) {
     const std::vector<std::string> unknown = UnknownApis();
     if (unknown.empty()) return {};
     const auto more = RenderWithApis(unknown);

@@ -54,9 +54,13 @@ Value WithoutSecretSettings(Value spec, base::Arena& arena) {
   for (const std::string_view key : {"valuesFrom", "patches"}) {
     doc::ListBuilder items;
     for (const Value& item : doc::Items(spec, key)) {
-      items.Add(PatchesSecret(item)                    ? doc::WithoutEntry(arena, item, "patch")
-                : key == "valuesFrom" && item.is_map() ? doc::WithoutEntry(arena, item, "name")
-                                                       : item);
+      if (PatchesSecret(item)) {
+        items.Add(doc::WithoutEntry(arena, item, "patch"));
+      } else if (key == "valuesFrom" && item.is_map()) {
+        items.Add(doc::WithoutEntry(arena, item, "name"));
+      } else {
+        items.Add(item);
+      }
     }
     if (items.size() != 0) spec = doc::WithEntry(arena, spec, key, items.Build(arena));
   }

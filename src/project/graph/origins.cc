@@ -96,10 +96,9 @@ bool IsSetter(const doc::Path& at, const Value& given, const std::string& field,
   const std::string& key = at.back().key;
   if (field == "image" && value.is_string() && is_under("images") && given.is_string()) {
     const std::string text(given.as_string());
-    return key == "newName" ? value.as_string().starts_with(text)
-           : key == "newTag"
-               ? value.as_string().ends_with(":" + text)
-               : key != "name" && value.as_string().ends_with(text.substr(text.find('=') + 1));
+    if (key == "newName") return value.as_string().starts_with(text);
+    if (key == "newTag") return value.as_string().ends_with(":" + text);
+    return key != "name" && value.as_string().ends_with(text.substr(text.find('=') + 1));
   }
   if (!doc::DataEqual(given, value)) return false;
   if (field == "replicas") return key == "count";

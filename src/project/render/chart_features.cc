@@ -36,7 +36,7 @@ std::vector<std::string_view> QuotedAfter(std::string_view text, std::string_vie
 }
 
 // Returns the literal arguments of `.APIVersions.Has`, in order, as views into `text`.
-std::vector<std::string_view> AskedApis(std::string_view text) {
+std::vector<std::string_view> ApisQueriedIn(std::string_view text) {
   return QuotedAfter(text, ".APIVersions.Has");
 }
 
@@ -75,7 +75,7 @@ void AddChartFile(const std::string& path, std::string text, ChartFiles& files, 
 base::Result<void> HideApis(const std::string& chart, const std::set<std::string>& apis) {
   for (auto& [path, text] : ReadChartFiles(chart)) {
     const std::string original = text;
-    const std::vector<std::string_view> asked = AskedApis(original);
+    const std::vector<std::string_view> asked = ApisQueriedIn(original);
     for (auto api = asked.rbegin(); api != asked.rend(); ++api) {
       if (apis.contains(std::string(*api)))
         text.insert(static_cast<std::size_t>(api->data() - original.data()), "unserved/");
@@ -166,8 +166,8 @@ ChartFeatures FeaturesOf(const std::string& chart) {
   for (const auto& [path, text] : ReadChartFiles(chart)) {
     if (FileNameOf(path) == "values.schema.json") AddValuesSchema(text, features);
     for (const char* name : {".IsUpgrade", ".IsInstall"})
-      features.tells_upgrades |= text.find(name) != std::string::npos;
-    for (const std::string_view api : AskedApis(text)) {
+      features.checks_install_or_upgrade |= text.find(name) != std::string::npos;
+    for (const std::string_view api : ApisQueriedIn(text)) {
       if (IsCustomApi(api)) {
         features.apis.emplace(api);
       } else if (std::ranges::count(api, '/') == 1 && !api.starts_with("v1/")) {

@@ -25,7 +25,7 @@ struct ChartFeatures {
   // True if a values.schema.json may refer to any other document, on a server or on this machine.
   bool has_external_schema = false;
   // True if a template reads `.Release.IsUpgrade` or `.Release.IsInstall`.
-  bool tells_upgrades = false;
+  bool checks_install_or_upgrade = false;
   // The custom APIs that templates look for in `.Capabilities`, such as `monitoring.coreos.com/v1`.
   std::set<std::string> apis;
   // The built-in API versions that templates look for, such as `policy/v1beta1`.

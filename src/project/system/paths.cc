@@ -52,10 +52,11 @@ std::string ShownPath(const std::string& path) {
   return fs::path(path).lexically_proximate(fs::current_path(error)).string();
 }
 
-std::string RepositoryOf(const std::string& folder) {
+std::string RepositoryOf(const std::string& directory) {
   // Many files share their directories, so each directory is looked at once.
   thread_local std::map<std::string, bool> is_root;
-  for (std::string at = AbsolutePath(folder);; at.resize(std::max<std::size_t>(at.rfind('/'), 1))) {
+  for (std::string at = AbsolutePath(directory);;
+       at.resize(std::max<std::size_t>(at.rfind('/'), 1))) {
     const auto [known, is_new] = is_root.try_emplace(at);
     if (is_new) known->second = Exists(at + "/.git");
     if (known->second) return at;

@@ -20,8 +20,8 @@ std::string AbsolutePath(const std::string& path);
 std::string SourcePath(std::string_view input);
 // Makes an absolute path relative to the working directory, for use in messages.
 std::string ShownPath(const std::string& path);
-// Returns the nearest directory at or above `folder` that has a `.git`, or an empty string.
-std::string RepositoryOf(const std::string& folder);
+// Returns the nearest directory at or above `directory` that has a `.git`, or an empty string.
+std::string RepositoryOf(const std::string& directory);
 
 // Appends `name` to `directory`. As Kustomize does, it removes `..` without following links.
 std::string JoinPath(const std::string& directory, std::string_view name);
