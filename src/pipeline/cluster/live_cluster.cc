@@ -189,14 +189,14 @@ LiveCluster::StoredObjects LiveCluster::AddDefinitions(Inputs& inputs) {
   StoredObjects crds;
   if (!options_.scan.cluster_policies && options_.policies.empty()) return crds;
   const world::ExceptionSettings& settings = inputs.builder().exceptions();
-  const bool is_told = !settings.is_default() || !settings.trusts_by_default;
+  const bool has_exception_settings = !settings.is_default() || !settings.trusts_by_default;
   std::size_t exceptions = 0;
   for (const lookup::ClusterResource& kind :
        server::WantedResources(client_.resources()->discovery(), /*native=*/true)) {
     const bool is_crd = kind.kind == "CustomResourceDefinition";
     const bool is_exception = kind.kind == "PolicyException";
-    if (kind.is_data ||
-        (kind.required && !options_.scan.cluster_policies && (!is_exception || !is_told)))
+    if (kind.is_data || (kind.required && !options_.scan.cluster_policies &&
+                         (!is_exception || !has_exception_settings)))
       continue;
     const auto add = [&](const Value& object) {
       // Skip exceptions in namespaces that are not read. The builder would warn about each one, but
@@ -225,7 +225,7 @@ LiveCluster::StoredObjects LiveCluster::AddDefinitions(Inputs& inputs) {
                              listed.error().code == base::ErrorCode::kForbidden;
     sink_.Add(listed.error(), is_optional ? input::Severity::kWarning : input::Severity::kError);
   }
-  if (exceptions != 0 && !is_told) {
+  if (exceptions != 0 && !has_exception_settings) {
     sink_.Advice(
         {base::ErrorCode::kInvalid,
          "applying " + base::CountText(exceptions, "PolicyException", "PolicyExceptions") +

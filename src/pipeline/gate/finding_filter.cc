@@ -36,9 +36,11 @@ std::string_view PathOfRow(const policy::ResultRow& row, RowPath path) {
 }
 
 // Returns true if the violation is neither a guess about fields that the rule never reached, nor at
-// or below a path in `told`, the paths already reported.
-bool IsNewViolation(const project::Violation& violation, const std::vector<std::string>& told) {
-  return violation.digest.empty() && std::ranges::none_of(told, [&](const std::string& path) {
+// or below one of `reported_paths`.
+bool IsNewViolation(const project::Violation& violation,
+                    const std::vector<std::string>& reported_paths) {
+  return violation.digest.empty() &&
+         std::ranges::none_of(reported_paths, [&](const std::string& path) {
            return path.empty() || violation.path == path ||
                   violation.path.starts_with(path + ".") || violation.path.starts_with(path + "[");
          });
@@ -309,7 +311,7 @@ std::size_t FindingFilter::SearchHidden(const Searched& searched, Report report)
     const RowPath path = failed == &row ? searched.path : PathToSearch(*failed);
     project::ViolationSearch search(document_->root, session_.TermsOf(*row.policy, row.rule),
                                     CheckOf(*failed, path));
-    std::vector<std::string> told(visible.begin(), visible.end());  // paths
+    std::vector<std::string> reported_paths(visible.begin(), visible.end());
     for (const project::Violation& violation :
          search.Run(CheckResultOf(failed, ValidationOf(*failed), path))) {
       if (violation.digest.empty() && visible.contains(violation.path)) continue;
@@ -324,9 +326,9 @@ std::size_t FindingFilter::SearchHidden(const Searched& searched, Report report)
       if (!reason.empty()) {
         suppressed += is_detail ? 0 : 1;
       } else if (report && (!reports_all_ || (searched.is_suppressed && !has_reported) ||
-                            IsNewViolation(violation, told))) {
+                            IsNewViolation(violation, reported_paths))) {
         report(RowFor(*failed, violation.object, violation.path));
-        told.push_back(violation.path);
+        reported_paths.push_back(violation.path);
         has_reported = true;
         if (!reports_all_) report = nullptr;
       }

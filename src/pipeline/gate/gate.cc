@@ -64,7 +64,7 @@ void Gate::Use(baseline::Excuses& excuses, project::RepositoryReader& reader) {
 
 void Gate::Start(baseline::Excuses& excuses, project::RepositoryReader& reader) {
   Use(excuses, reader);
-  earlier_.merge(told_);
+  earlier_hashes_.merge(current_hashes_);
   reader.found().record().Observe([this](const project::UncheckedInput& unchecked) {
     return unchecked.reason.error ? AddFailedRelease(unchecked) : AddUnchecked(unchecked);
   });
@@ -151,8 +151,8 @@ void Gate::FailOn(const project::UncheckedInput& unchecked, baseline::Match matc
   if (has_several_environments_) {
     const std::size_t hash =
         std::hash<std::string>()(std::string(unchecked.file) + '\n' + example.message);
-    if (earlier_.contains(hash)) return;
-    told_.insert(hash);
+    if (earlier_hashes_.contains(hash)) return;
+    current_hashes_.insert(hash);
   }
   can_record_ = can_record_ || (!IsNamed(unchecked.reason.gap) && !unchecked.file.empty());
   report::Cause*& cause =
@@ -320,8 +320,8 @@ bool Gate::IsRepeated(const report::ResourceId& resource, const report::Result& 
                                       result.message, result.path, result.value})
     key.append("\n").append(part);
   const std::size_t hash = std::hash<std::string>()(key);
-  if (!earlier_.contains(hash)) {
-    told_.insert(hash);
+  if (!earlier_hashes_.contains(hash)) {
+    current_hashes_.insert(hash);
     return false;
   }
   ++repeated_;
@@ -329,7 +329,8 @@ bool Gate::IsRepeated(const report::ResourceId& resource, const report::Result& 
 }
 
 void Gate::Say(std::string line) {
-  if (!options_.quiet && std::ranges::count(said_, line) == 0) said_.push_back(std::move(line));
+  if (!options_.quiet && std::ranges::count(remarks_, line) == 0)
+    remarks_.push_back(std::move(line));
 }
 
 void Gate::End(const std::string& environment, const project::InputRecord& record,
@@ -389,7 +390,7 @@ const report::Summary& Gate::Judge() {
 
 int Gate::Finish(std::string_view manifests) {
   output_.Finish({.summary = [this]() -> const report::Summary& { return Judge(); },
-                  .remarks = said_,
+                  .remarks = remarks_,
                   .manifests = manifests});
   return Judge().ending->status();
 }

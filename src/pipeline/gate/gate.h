@@ -118,8 +118,9 @@ class Gate {
   using CountedOnce = std::map<std::pair<std::string, std::string>, report::Cause*>;
   CountedOnce unchecked_inputs_;
   CountedOnce unchecked_object_;
-  std::set<std::size_t> told_;     // hashes of this environment's findings and unchecked inputs
-  std::set<std::size_t> earlier_;  // the same hashes for earlier environments
+  // Hashes of the findings and unchecked inputs of this environment, and of earlier environments.
+  std::set<std::size_t> current_hashes_;
+  std::set<std::size_t> earlier_hashes_;
   std::size_t repeated_ = 0;  // This environment's findings that an earlier environment had too.
   std::size_t unusable_ = 0;  // inputs in the state `error`
   std::size_t excused_inputs_ = 0;  // This environment's inputs that the baseline records.
@@ -127,7 +128,7 @@ class Gate {
   bool evaluated_nothing_ = false;
   bool advises_checking_pods_ = false;
   std::vector<std::string> empty_environments_;
-  std::vector<std::string> said_;
+  std::vector<std::string> remarks_;
   base::Arena arena_;
   std::vector<doc::Value> inputs_;  // filled only with -v
 };

@@ -25,38 +25,42 @@ base::Error UnreadableLabelWarning(const input::Document& exception) {
 }  // namespace
 
 std::optional<base::Error> ExpiryWarning(const input::Document& exception, std::int64_t now_ns) {
-  constexpr std::int64_t kDay = std::int64_t{24} * 60 * 60;
-  constexpr std::int64_t kSoon = 14 * kDay;
+  constexpr std::int64_t kSecondsPerDay = std::int64_t{24} * 60 * 60;
+  constexpr std::int64_t kWarningPeriodSeconds = 14 * kSecondsPerDay;
   if (exception.role != input::DocumentRole::kException) return std::nullopt;
-  const std::int64_t now = now_ns / go::kUnixSecond;
+  const std::int64_t now_seconds = now_ns / go::kUnixSecond;
   doc::Path path = {"spec", "expiresAt"};
   const model::Exception decoded = model::DecodeException(exception.root);
   std::string time(decoded.expires_at);
   std::optional<go::Instant> expiry = decoded.expiry;
-  const auto ttl = policy::kyverno::ReadTimeToLive(exception.root, now);
+  const auto ttl = policy::kyverno::ReadTimeToLive(exception.root, now_seconds);
   if (time.empty() && ttl && !ttl->error.empty()) return UnreadableLabelWarning(exception);
   const std::optional<std::int64_t> end = policy::kyverno::KnownEndOfLife(exception.root);
-  if (time.empty() && end && *end <= now + kSoon) {
+  if (time.empty() && end && *end <= now_seconds + kWarningPeriodSeconds) {
     path = PathOfTtlLabel();
     time = go::FormatTimeAfter(std::max<std::int64_t>(*end, 0) * go::kUnixSecond, 0);
     expiry = go::ParseRfc3339(time, go::TimeRules::kStrict);
   }
-  if (!expiry || expiry->seconds - now > kSoon) return std::nullopt;
-  const std::int64_t left = expiry->seconds - now;
-  const std::string days = left < kDay       ? "less than a day"
-                           : left < 2 * kDay ? "1 day"
-                                             : std::to_string(left / kDay) + " days";
+  if (!expiry || expiry->seconds - now_seconds > kWarningPeriodSeconds) return std::nullopt;
+  const std::int64_t seconds_left = expiry->seconds - now_seconds;
+  std::string days = std::to_string(seconds_left / kSecondsPerDay) + " days";
+  if (seconds_left < kSecondsPerDay) {
+    days = "less than a day";
+  } else if (seconds_left < 2 * kSecondsPerDay) {
+    days = "1 day";
+  }
   base::Error warning(base::ErrorCode::kInvalid,
                       "PolicyException " + std::string(exception.name()) +
-                          (left <= 0 ? " expired at " : " expires in " + days + ", at ") + time,
+                          (seconds_left <= 0 ? " expired at " : " expires in " + days + ", at ") +
+                          time,
                       doc::RenderPath(path));
   warning.span = exception.Locate(path);
   warning.hint =
-      left > 0 ? "fix the resources that it exempts, or extend it"
+      seconds_left > 0 ? "fix the resources that it exempts, or extend it"
       : path.front().key == "spec"
           ? "it exempts nothing: remove or extend it"
           : "it no longer exempts from validation or image verification: remove or extend it";
-  if (left <= 0 && decoded.containers)
+  if (seconds_left <= 0 && decoded.containers)
     warning.hint =
         "it exempts nothing, but guards the images of the Pods that it admitted: replace those "
         "before you remove it";

@@ -62,12 +62,12 @@ void Session::EvaluateNamespaces() {
     std::map<const doc::Value*, engine::ManifestResult> results;
     for (const doc::Value& variant : variants) {
       document.root = variant;
-      input::Diagnostics told_later;
-      if (!world::CheckObject(document, *snapshot_, told_later)) continue;
+      input::Diagnostics reported_later;
+      if (!world::CheckObject(document, *snapshot_, reported_later)) continue;
       Outlook outlook = inputs_.NewOutlook(sink_.secrets());
       options.providers = &outlook.From(document);
-      const auto result =
-          values_.Evaluate(*snapshot_, document, OldObject(document, told_later), arena, options);
+      const auto result = values_.Evaluate(*snapshot_, document,
+                                           OldObject(document, reported_later), arena, options);
       if (!result.ok()) continue;
       if (const doc::Value* first = world::EarlierNamesake(variants, variant)) {
         if (results.contains(first) && HaveOtherEffects(results.at(first), *result))

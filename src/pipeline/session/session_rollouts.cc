@@ -89,8 +89,8 @@ void Session::AddRefusalsOfPod(Visit& visit, const provider::Providers& provider
   engine::ManifestOptions options = OptionsFor(nullptr);
   options.providers = &providers;
   options.defaulting = true;
-  input::Diagnostics told;
-  const doc::Value old_object = OldObject(visit.document, told);
+  input::Diagnostics reported_earlier;
+  const doc::Value old_object = OldObject(visit.document, reported_earlier);
   const auto request_of = [&](const doc::Value& pod) {
     return engine::RequestOf(*visit.snapshot, pod, old_object, visit.arena, options);
   };

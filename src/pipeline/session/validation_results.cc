@@ -367,7 +367,7 @@ void ValidationNotes::Add(const input::Document& document, const engine::Manifes
 
 // Warns about a kind without a schema whose name is close to that of a validated kind, because it
 // is probably misspelled.
-void ValidationNotes::WarnOfSlips() {
+void ValidationNotes::WarnOfMisspelledKinds() {
   constexpr std::size_t kMostTypos = 2;
   for (const auto& unknown : unknown_) {
     const TypeName& type = unknown.first;
@@ -399,7 +399,7 @@ void ValidationNotes::Finish() {
   };
   if (!partial_.empty()) sink_.Advice(note(partial_, " only partially validated: "));
   if (without_schema_.empty()) return;
-  WarnOfSlips();
+  WarnOfMisspelledKinds();
   base::Error missing = note(without_schema_, " not validated, for lack of a schema: ");
   missing.hint = "pass the CRDs with --crd, or use --schemas crds-catalog or --from-cluster";
   if (!named_catalog_.empty())

@@ -93,7 +93,7 @@ class ValidationNotes {
   using KindCounts = std::map<std::string, std::size_t>;
   using TypeName = std::pair<std::string, std::string>;  // apiVersion and kind
 
-  void WarnOfSlips();
+  void WarnOfMisspelledKinds();
 
   ValidateMode mode_;
   DiagnosticSink& sink_;
