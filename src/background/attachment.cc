@@ -49,7 +49,7 @@ NamespaceLimit LimitOfFilter(const Value& filter) {
   return out;
 }
 
-// For the `match` of a classic exception.
+// Returns the namespaces to which the `match` block of a classic exception is limited.
 NamespaceLimit LimitOfMatch(const Value& match) {
   for (const std::string_view list : {"any", "all"}) {
     const std::span<const Value> filters = doc::Items(match, list);
@@ -63,7 +63,7 @@ NamespaceLimit LimitOfMatch(const Value& match) {
   return std::nullopt;
 }
 
-// The namespaces outside of which a CEL condition is false.
+// Returns the namespaces outside of which a CEL condition is false.
 NamespaceLimit LimitOfCondition(const cel::Ast& ast, cel::ExprId id) {
   const cel::Expr& call = ast.node(id);
   if (call.kind != cel::ExprKind::kCall || call.count != 2) return std::nullopt;
@@ -99,7 +99,8 @@ Attachment Attachment::Of(const Value& document, policy::ExceptionUse use) {
   const std::string name = std::string(MetadataField(document, "namespace"))
                                .append("/")
                                .append(MetadataField(document, "name"));
-  // Annotations name containers, and a label may end an exception.
+  // Annotations and labels are hashed too: annotations name an exception's containers, and a label
+  // may make it expire.
   const Value written[] = {Value::String(name), spec, LabelsOf(document),
                            FieldAt(document, {"metadata", "annotations"})};
   out.digest = HashOf(Value::List(written));

@@ -32,7 +32,7 @@ class Background : public testing::Test {
         .at(0);
   }
 
-  // Small, so that two of them often share fields.
+  // Returns a random map that is small, so that two such maps often share fields.
   Value RandomMap(std::mt19937& random, int depth) {
     doc::MapBuilder out;
     out.Set("a", Value::Bool(random() % 2 == 0));

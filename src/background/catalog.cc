@@ -23,8 +23,9 @@ namespace {
 using doc::Value;
 using match::Operation;
 
-// Checkpoints have the digest of a rule as it is written, with the flag that matters only when the
-// rule is removed.
+// Returns the rule's digest for each setting of orphanDownstreamOnPolicyDelete. Checkpoints store
+// the digest of a rule as it is written, including that flag, although the flag matters only when
+// the rule is removed.
 std::vector<std::int64_t> EqualDigests(const policy::FollowUp& follow_up, bool is_classic) {
   constexpr std::string_view kFlag = "orphanDownstreamOnPolicyDelete";
   base::Arena arena;
@@ -65,7 +66,8 @@ std::int64_t TargetDigest(const Value& generate) {
   return static_cast<std::int64_t>(HashOf(Value::List(parts)));
 }
 
-// A field that is not set stands for any text, and so does everything from a variable on.
+// Turns a field into a wildcard pattern. An unset field becomes "*", and so does everything from
+// the first variable on.
 std::string WildcardFor(std::string_view field) {
   const std::size_t variable = field.empty() ? 0 : field.find("{{");
   return std::string(field.substr(0, variable)) + (variable == std::string_view::npos ? "" : "*");
@@ -87,7 +89,8 @@ std::vector<SourcePattern> SourcePatternsOf(const model::Generation& generate) {
   return out;
 }
 
-// The keys and values of labels never have the characters that begin a variable or reference.
+// Returns true if the selector has no variable or reference. These begin with `{` or `$`, which no
+// label key or value contains.
 bool IsConstantSelector(const Value& part) {
   if (part.is_string()) return part.as_string().find_first_of("{$") == std::string_view::npos;
   if (part.is_list()) return std::ranges::all_of(part.as_list(), IsConstantSelector);
@@ -96,8 +99,9 @@ bool IsConstantSelector(const Value& part) {
   });
 }
 
-// Kyverno keeps the context and `images` of the new trigger when it turns to the old one, so each
-// entry counts as a lookup.
+// Returns true if the rule's preconditions read more than the trigger. Each context entry counts as
+// a lookup, because Kyverno keeps the context and `images` of the new trigger when it evaluates the
+// old one.
 bool HasUnsteadyConditions(const Value& rule) {
   base::Arena arena;
   doc::ListBuilder lookups;
@@ -112,7 +116,8 @@ bool HasUnsteadyConditions(const Value& rule) {
                               {"preconditions", FieldAt(rule, {"preconditions"})}}));
   const auto is_steady = [](const auto& entry) {
     const auto& [path, read] = entry;
-    if (path == "lookup") return read.places.size() == 1;  // only its definition
+    // A lookup that appears in only one place is defined, but never read.
+    if (path == "lookup") return read.places.size() == 1;
     if (path == "request") return !read.is_operand && !read.is_indexed;
     return (path.substr(0, path.find('/')) == "object" && !read.is_image) ||
            path == "request/namespace" || path == "request/name";
@@ -121,8 +126,9 @@ bool HasUnsteadyConditions(const Value& rule) {
          !std::ranges::all_of(conditions.reads, is_steady);
 }
 
-// Kyverno sends an empty selector as "<none>", which the API server rejects
-// (pkg/background/mpol/processor.go, pkg/policy/gpol.go).
+// Returns true if Kyverno fails to list the policy's targets or triggers. Kyverno sends an empty
+// selector as "<none>", which the API server rejects (pkg/background/mpol/processor.go,
+// pkg/policy/gpol.go).
 bool IsUnlistedInKyverno(const policy::PolicyKind& kind, const Value& spec) {
   const Value targets = MapAt(spec, "targetMatchConstraints");
   const Value constraints =
@@ -233,7 +239,8 @@ bool DeniesViolations(const policy::PolicyKind& kind, const Value& spec) {
          });
 }
 
-// One rule that needs the requester does so for all (pkg/validation/policy/background.go).
+// Returns true if Kyverno runs the policy only for admission requests. One rule that needs the
+// requesting user is enough for that (pkg/validation/policy/background.go).
 bool NeedsRequests(const policy::PolicyFacts& facts) {
   namespace classic = policy::kyverno::classic;
   const bool has_targets = std::ranges::any_of(
@@ -248,7 +255,8 @@ bool NeedsRequests(const policy::PolicyFacts& facts) {
   });
 }
 
-// The costly parts of an entry. They follow from the policy alone, so reloads keep them.
+// The parts of a PolicyEntry that are costly to compute. They depend only on the policy, so reloads
+// keep them.
 struct PolicyAnalysis {
   PolicyAnalysis(const policy::PolicyInfo& info, const engine::SetDocument& policy) {
     const Value identity[] = {Value::String(info.ns), Value::String(info.name),
@@ -354,8 +362,8 @@ bool TriggerRule::WantsRecord(Operation operation, std::string_view subresource)
   return subresource.empty() ? is_volatile || deletes_on_record : !watches_updates();
 }
 
-// Of a classic rule only `data` is refreshed (pkg/policy/generate.go), and without a request there
-// is no operation or user to match (pkg/background/common/context.go).
+// Kyverno refreshes only the `data` of a classic rule (pkg/policy/generate.go). Without a request,
+// it also has no operation or user to match (pkg/background/common/context.go).
 bool TriggerRule::RerunsInKyverno() const {
   if (!runs_in_background) return false;
   return is_cel() || ((!has_sources || on_existing) && !names_operations && !reads_requester &&
@@ -455,7 +463,8 @@ void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number,
     entry.uid = MetadataField(document, "uid");
   entry.generation = IntegerAt(document, {"metadata", "generation"});
   entry.digest = analysis.digest;
-  // The snapshot's index has the policy's own entry, unless it adds the updates of Pods.
+  // The snapshot's index normally has the policy's own entry. For a policy that checks images
+  // again, the index adds updates of Pods, so the original entry is used instead.
   std::optional<policy::IndexEntry> own = facts.index;
   if (!own && info.rejudges_images) own = set.index_entry(number);
   const auto family = std::ranges::find(snapshot_->policies->families(), &set,
@@ -507,7 +516,8 @@ void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number,
     rule.runs_in_background =
         analysis.runs_in_background && (finds_triggers || is_classic || info.ns.empty());
     rule.needs_trigger_read = info.ns.empty() && rule.reads_requester;
-    // Only a recorded request shows whether such an exception applies.
+    // Only a recorded request shows whether an exception that reads the user or the old object
+    // applies.
     rule.reads_requester = rule.reads_requester || info.exception_reads.requester;
     rule.reads_old_object = rule.reads_old_object || info.exception_reads.old_object;
     rule.reads_old_content = rule.reads_old_content || info.exception_reads.old_object;

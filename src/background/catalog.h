@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_BACKGROUND_CATALOG_H_
 #define PORTCULLIS_BACKGROUND_CATALOG_H_
 
-// What the controllers need to know about the policies of a snapshot. Immutable.
+// The catalog holds what the controllers need to know about the policies of a snapshot. It is
+// immutable.
 
 #include <cstddef>
 #include <cstdint>
@@ -35,26 +36,29 @@ using policy::RuleType;
 struct PolicyEntry {
   const policy::PolicyInfo* info = nullptr;
   std::string api_version;
-  std::string uid;  // empty: it is from a file
+  std::string uid;  // empty for a policy from a file
   std::int64_t generation = 0;
   std::int64_t digest = 0;
   webhooks::RuleList resources;
-  const NamedVersions* versions = nullptr;             // policies that match alike share them
+  // The API versions that the policy names. Policies that match the same resources share this
+  // object.
+  const NamedVersions* versions = nullptr;
   std::map<std::string, RuleType, std::less<>> rules;  // of a classic policy, as written
-  RuleType type = RuleType::kValidate;                 // of any other
+  RuleType type = RuleType::kValidate;                 // of a policy that is not classic
   bool is_reported = true;
   bool allows_scans = true;
-  bool denies = false;      // some violation is enforced, as Kyverno's metrics tell it
+  // True if the policy enforces some violation, as Kyverno's metrics define that.
+  bool denies = false;
   std::string schedule;     // of a cleanup policy
-  std::string propagation;  // the same
+  std::string propagation;  // of a cleanup policy
 
-  // "shop/no-latest", as reports name it.
+  // Returns the policy's name as reports show it, such as "shop/no-latest".
   std::string Name() const { return info->ns.empty() ? info->name : info->ns + "/" + info->name; }
   std::string Describe() const { return info->kind + " " + Name(); }
-  // Nullopt: it has no such rule.
+  // Returns the type of the named rule, or nullopt if the policy has no such rule.
   std::optional<RuleType> TypeOf(std::string_view rule) const;
   bool Has(RuleType wanted) const;
-  // Whether results of this type come from scans, and not from requests.
+  // Returns true if this policy's results of the given type come from scans, and not from requests.
   bool Scans(RuleType wanted) const;
 };
 
@@ -77,103 +81,122 @@ struct TriggerRule : policy::FollowUpRule {
   std::string id;  // RuleId
   RuleKind kind = RuleKind::kClassic;
   std::int64_t digest = 0;
-  // What `digest` is for each spelling and value of orphanDownstreamOnPolicyDelete.
+  // The values that `digest` would have with each spelling and value of
+  // orphanDownstreamOnPolicyDelete.
   std::vector<std::int64_t> equal_digests;
-  // Of a generate rule with random values, without the settings that only say when it runs or
-  // deletes, such as `synchronize`. Otherwise 0.
+  // The hash of a generate rule with random values, without the settings that only say when the
+  // rule runs or deletes, such as `synchronize`. It is 0 for other rules.
   std::int64_t content_digest = 0;
-  // Of the parts whose change replaces those random values. The journal does not store it.
+  // The hash of the parts of the rule whose change makes it draw new random values. The journal
+  // does not store this hash.
   std::uint64_t values_digest = 0;
   std::int64_t match_digest = 0;
-  std::int64_t target_digest = 0;       // of the kind, name and source in a classic `generate`
-  std::uint64_t exceptions_digest = 0;  // of the classic exceptions that name its policy
+  // A hash of the kind, name and clone source in the `generate` block of a classic rule.
+  std::int64_t target_digest = 0;
+  // A hash of the classic exceptions that name the rule's policy.
+  std::uint64_t exceptions_digest = 0;
   std::vector<match::Rule> resources;
   std::vector<GeneratedKind> generated_kinds;  // resolved only in a Catalog
   std::vector<SourcePattern> source_patterns;  // of a classic rule
-  std::vector<std::string> name_patterns;      // of what a classic rule generates, with wildcards
-  // The selector of its cloneList as JSON, if that is constant and the rule lists nothing else.
+  // Wildcard patterns for the names of the objects that a classic rule generates.
+  std::vector<std::string> name_patterns;
+  // The selector of the rule's cloneList as JSON. It is set only if the selector is constant and
+  // the rule lists nothing else.
   std::string source_selector;
   Deletes with_trigger = Deletes::kAlways;
-  Deletes after_update = Deletes::kAlways;  // that makes the downstream obsolete
-  bool is_random = false;                   // it is a generate rule that may call `random`
-  bool reads_clock = false;                 // it is a generate rule that may read the time
-  bool has_loops = false;         // Kyverno keeps what an element of `foreach` has generated
+  // Says whether Kyverno deletes a generated object that an update of its trigger makes obsolete.
+  Deletes after_update = Deletes::kAlways;
+  bool is_random = false;    // it is a generate rule that may call `random`
+  bool reads_clock = false;  // it is a generate rule that may read the time
+  // True if the rule has a `foreach`. Kyverno keeps what an element of that loop has generated.
+  bool has_loops = false;
   bool names_operations = false;  // it is classic, and has `operations` in `match` or `exclude`
-  // Its preconditions read more than the trigger. When they turn false, Kyverno deletes only if
-  // they hold for the old trigger in that same request (pkg/engine/background.go).
+  // True if the rule's preconditions read more than the trigger. When they turn false, Kyverno
+  // deletes the generated objects only if the preconditions hold for the old trigger in that same
+  // request (pkg/engine/background.go).
   bool has_unsteady_conditions = false;
-  // False: the rule itself needs recorded requests, and not only an exception or an excluded user.
+  // True if the rule itself could work from a watch alone. An exception or an excluded user may
+  // still make it need recorded requests.
   bool could_follow_watch = false;
   // Kyverno fails to list the targets of this MutatingPolicy, or a GeneratingPolicy's triggers.
   bool is_unlisted = false;
   bool has_target_expression = false;  // a MutatingPolicy computes its targets from the trigger
-  // Of a classic rule whose `match` or `exclude` reads labels or annotations: whether it can tell
-  // two versions of a trigger apart. Otherwise null.
+  // Returns true if the rule's `match` or `exclude` can tell two versions of a trigger apart. It is
+  // set only for a classic rule that selects by labels or annotations.
   std::function<bool(const doc::Value& before, const doc::Value& after)> tells_apart;
-  bool can_stop_generating = false;  // through an update of the trigger
-  // The next three are set only in a Catalog.
-  bool needs_trigger_read = false;  // it is cluster-wide, and its own text reads the requester
+  bool can_stop_generating = false;  // an update of the trigger can end the generation
+  // The next three fields are set only in a Catalog.
+  //
+  // True if the policy is cluster-wide and the rule's own text reads the requesting user.
+  bool needs_trigger_read = false;
   bool runs_in_background = false;  // Kyverno runs it without a request too
   // With --kyverno-compat, an update of the trigger deletes only if its request was recorded.
   bool deletes_on_record = false;
 
   bool is_cel() const { return kind == RuleKind::kCel; }
-  // Whether a watch tells all that the rule needs to know about creations and updates.
+  // Returns true if a watch shows all that the rule needs to know about creations and updates.
   bool follows_watch() const {
     return on_requests && on_create && !reads_requester && !reads_old_object;
   }
-  // Whether it runs for each change that a watch shows. That may be a write to a subresource, which
-  // must draw no random values. A synchronized rule runs anyway, and keeps its values.
+  // Returns true if the rule runs for each change that a watch shows. Such a change may be a write
+  // to a subresource, which must not draw new random values. A synchronized rule runs anyway, and
+  // keeps its values.
   bool watches_updates() const { return follows_watch() && (synchronizes || !is_volatile); }
-  // Whether a recorded update only tells which request has made a change that the watch shows.
+  // Returns true if the rule uses a recorded update only to learn which request made a change that
+  // the watch shows.
   bool TakesUpdatesAsEvidence() const { return follows_watch() && synchronizes; }
-  // Whether it names `resource`, and its policy may act in the namespace of the request.
+  // Returns true if the rule names `resource`, and its policy may act in the request's namespace.
   bool Covers(const match::AdmissionRequest& request,
               const match::GroupVersionResource& resource) const;
-  // Whether Kyverno surely runs it again when it or its source is edited.
+  // Returns true if Kyverno is sure to run the rule again when the rule or its clone source is
+  // edited.
   bool RerunsInKyverno() const;
-  // Whether the version with this digest does the same for each trigger.
+  // Returns true if the version of the rule with the digest `other` does the same for each trigger.
   bool WorksAs(std::int64_t other) const;
-  // Whether it matches DELETE or a subresource. No stored object stands for such a request, so
-  // none can show that a downstream is obsolete.
+  // Returns true if the rule matches DELETE or a subresource. No stored object stands for such a
+  // request, so no stored object can show that a generated object is obsolete.
   bool MatchesEvents() const;
-  // Whether it synchronizes what it generates for a CREATE or UPDATE of a whole object, whatever
-  // else it matches.
+  // Returns true if the rule synchronizes what it generates for a CREATE or UPDATE of a whole
+  // object. The rule may match other requests too.
   bool FollowsStoredTriggers() const;
-  // Whether such a request must be recorded for the leader.
+  // Returns true if the webhook must record such a request, so that the leader can run the rule.
   bool NeedsRecord(match::Operation operation, std::string_view subresource) const;
-  // Whether it is recorded although it need not be. If that fails, the request is admitted, and the
-  // rule keeps its random values and deletes nothing.
+  // Returns true if recording such a request is useful but not required. If the recording fails,
+  // the request is admitted, and the rule keeps its random values and deletes nothing.
   bool WantsRecord(match::Operation operation, std::string_view subresource) const;
-  // Whether an object of this kind can be its own. On other kinds, anybody may write its labels.
+  // Returns true if the rule can generate objects of this kind. On other kinds, the rule's labels
+  // prove nothing, because any user may write them.
   bool CanGenerate(std::string_view group, std::string_view kind_name) const;
-  // Whether it can generate a role or a binding.
+  // Returns true if the rule can generate an RBAC role or role binding.
   bool CanGenerateRbac() const;
-  // Whether a result's rule is this one, or made of it for a Pod controller.
+  // Returns true if the rule named in a result is this rule, or its autogen variant for a Pod
+  // controller.
   bool Owns(std::string_view rule) const;
   bool IsEnabled(const controllers::Selection& enabled) const {
     return generates ? enabled.generate : enabled.mutate_existing;
   }
 };
 
-// "ClusterPolicy//defaults/add-quota".
+// Returns the ID of a rule, such as "ClusterPolicy//defaults/add-quota".
 std::string RuleId(std::string_view kind, std::string_view ns, std::string_view policy,
                    std::string_view rule);
-// The rules of any version of a policy, also of one that is rejected. They lack `policy` and
-// `resources`, and those of a CEL policy count as reading the whole request.
+// Returns the generate and mutate-existing rules of any version of a policy, even a rejected one.
+// Their fields `policy` and `resources` are unset, and the rules of a CEL policy count as reading
+// the whole request.
 std::vector<TriggerRule> ReadTriggerRules(const doc::Value& policy);
-// Whether Kyverno runs the rules of a classic policy without a request.
+// Returns true if Kyverno runs the rules of this classic policy without a request.
 bool RunsInBackground(const doc::Value& policy);
 
-// Completes "Kyverno keeps an edit of a generated object ..." for a rule under which
-// --kyverno-compat undoes it. Empty if the two agree. `has_doubts`: see
-// SyncMarks::unknown_to_kyverno.
+// Returns the end of the sentence "Kyverno keeps an edit of a generated object ...", for a rule
+// under which --kyverno-compat undoes the edit. Returns "" if both behave alike. For `has_doubts`,
+// see SyncMarks::unknown_to_kyverno.
 std::string_view WhenKyvernoKeepsEdits(const TriggerRule& rule, bool has_doubts = false);
 
 class Catalog {
  public:
-  // `snapshot` is what `builder` has built; the builder is not kept. `spares_users`: the requests
-  // of some users must mutate no targets, so mutate-existing rules need them recorded.
+  // `snapshot` is what `builder` has built; the builder is not kept. Set `spares_users` if the
+  // requests of some users must mutate no targets. Mutate-existing rules then need recorded
+  // requests.
   Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot> snapshot,
           bool spares_users = false, bool predicts_kyverno = false);
   Catalog(const Catalog&) = delete;
@@ -182,31 +205,34 @@ class Catalog {
   const engine::Snapshot& snapshot() const { return *snapshot_; }
   const world::DocumentKyvernoContext& files() const { return files_; }
   const std::deque<PolicyEntry>& policies() const { return policies_; }
-  // The namespaced policies of a namespace; for "", the cluster-wide ones.
+  // Returns the namespaced policies of `ns`, or the cluster-wide policies if `ns` is empty.
   std::span<const PolicyEntry* const> PoliciesIn(std::string_view ns) const;
   const std::vector<TriggerRule>& rules() const { return rules_; }
   const PolicyEntry* Find(const policy::PolicyInfo& info) const;
   const PolicyEntry* FindReported(std::string_view source, std::string_view name) const;
-  // apiVersion and kind of the parameters of all policies.
+  // Returns the apiVersion and kind of the parameters of all policies.
   const std::set<std::pair<std::string, std::string>>& param_kinds() const { return param_kinds_; }
-  // Changes with exceptions and bindings, and when an exception expires.
+  // Returns a hash that changes when an exception or a binding changes, or an exception expires.
   std::uint64_t AttachedDigest(std::int64_t now) const;
-  // The part of it that bindings make.
+  // Returns the part of AttachedDigest that comes from bindings.
   std::uint64_t bindings_digest() const { return bindings_digest_; }
-  // Digests of the policy and its exceptions, by the namespace whose results depend on them. Under
-  // "" is what the results of any object depend on. `namespaced`: whether the objects are.
+  // Returns hashes of the policy and its exceptions, keyed by the namespace whose results depend on
+  // them. The hash under "" affects the results of every object. `namespaced` says whether the
+  // scanned objects are namespaced.
   std::map<std::string, std::uint64_t> DigestsByNamespace(const PolicyEntry& policy,
                                                           bool namespaced, std::int64_t now) const;
-  // Changes when the exceptions of the rule do, and when one of a CEL policy expires.
+  // Returns a hash that changes when the rule's exceptions change, or when an exception for a CEL
+  // policy expires.
   std::uint64_t ExceptionsDigest(const TriggerRule& rule, std::int64_t now) const;
   // The UID of a PolicyException, by "namespace/name".
   std::string_view ExceptionUid(std::string_view key) const;
 
-  // The policies that need a controller that is off: "ClusterPolicy add-quota".
+  // Returns the policies that need a disabled controller, in the form "ClusterPolicy add-quota".
   std::vector<std::string> Idle(const controllers::Selection& enabled) const;
-  // Whether the policy with such a label does nothing at admission.
+  // Returns true if the policy does nothing at admission. `label` is the policy's kind and name.
   bool IsControllersOnly(std::string_view label) const;
-  // The webhooks through which the enabled rules learn what watches do not tell.
+  // Returns the webhooks that the enabled rules need, to record the requests that watches cannot
+  // show.
   std::vector<webhooks::PolicyNeed> RecordingNeeds(const controllers::Selection& enabled,
                                                    world::Builder& builder) const;
 
@@ -225,7 +251,8 @@ class Catalog {
   std::map<std::string_view, std::vector<const PolicyEntry*>> by_namespace_;
   webhooks::MatchCache<NamedVersions> versions_;
   std::uint64_t bindings_digest_ = 0;
-  // By key, which an exception of each API group may have. They live in the snapshot.
+  // The exceptions by "namespace/name". Exceptions of different API groups may share a key. The
+  // snapshot owns the values.
   std::multimap<std::string_view, const Attachment*> exceptions_;
   std::map<std::string, std::string, std::less<>> exception_uids_;
 };

@@ -20,7 +20,8 @@ void Catalog::AddAttachments(const world::PolicySources& sources) {
     exceptions_.emplace(attachment.key, &attachment);
     exception_uids_[attachment.key] = MetadataField(document.root, "uid");
     if (source.use.is_tenants) continue;
-    // By the written name, because an exception for containers never stops a rule that writes.
+    // Exceptions are keyed by the policy name as written, because an exception for containers never
+    // stops a generate or mutate-existing rule.
     for (const model::PolicyReference& reference :
          model::DecodeException(document.root).references) {
       if (reference.is_classic) by_policy_name[reference.written] += attachment.spec_digest;

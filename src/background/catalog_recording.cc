@@ -18,7 +18,7 @@ std::vector<webhooks::PolicyNeed> Catalog::RecordingNeeds(const controllers::Sel
   const auto need_of = [&](const policy::PolicyInfo& info,
                            bool is_required) -> webhooks::PolicyNeed& {
     const Value document = builder.policies().FindPolicy(info)->document.root;
-    // A GeneratingPolicy has no field for it.
+    // A GeneratingPolicy has no failurePolicy field, so an annotation takes its place.
     const bool can_deny =
         is_required && (info.type->verb != policy::Verb::kGenerate ||
                         MapAt(MapAt(document, "metadata"), "annotations")

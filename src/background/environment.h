@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_BACKGROUND_ENVIRONMENT_H_
 #define PORTCULLIS_BACKGROUND_ENVIRONMENT_H_
 
-// What all controllers share.
+// This file has the options, state and thread pool that all controllers share.
 
 #include <array>
 #include <atomic>
@@ -80,18 +80,21 @@ class ThreadPool {
 struct RuntimeOptions {
   controllers::Selection enabled;
   controllers::Tuning tuning;
-  std::string ns;                                      // of the Lease and the journal
-  std::string name;                                    // their prefix
-  bool has_native_policies = false;                    // the views have those of the cluster
+  std::string ns;    // of the Lease and the journal
+  std::string name;  // the prefix of their names
+  // True if the policy views already include the cluster's native policies.
+  bool has_native_policies = false;
   controllers::OtherWriters* other_writers = nullptr;  // borrowed
-  KyvernoMetrics* kyverno_metrics = nullptr;           // the same; null without --kyverno-compat
-  // The same. Whether Kyverno does the work of `enabled`; no value until that is known.
+  KyvernoMetrics* kyverno_metrics = nullptr;           // borrowed; null without --kyverno-compat
+  // Says whether Kyverno is doing the work of the `enabled` controllers. It has no value until that
+  // is known. The pointer is borrowed.
   const std::atomic<std::optional<bool>>* waits_for_kyverno = nullptr;
-  std::size_t max_watches = 512;                         // see Environment::watch_limit
-  std::size_t max_review_bytes = std::size_t{32} << 20;  // of the reviews that wait for a read
+  std::size_t max_watches = 512;  // see Environment::watch_limit
+  // The most memory for the AdmissionReviews that wait until their object has been read.
+  std::size_t max_review_bytes = std::size_t{32} << 20;
 };
 
-// It outlives all controllers and their jobs.
+// The state that all controllers share. It outlives the controllers and their jobs.
 struct Environment : RuntimeOptions {
   Environment(RuntimeOptions options, ClusterClient& the_client, telemetry::Log& the_log)
       : RuntimeOptions(std::move(options)), client(the_client), log(the_log) {}
@@ -106,7 +109,7 @@ struct Environment : RuntimeOptions {
   // Logs and counts a failure.
   void Fail(Controller controller, const std::string& subject, const base::Error& error);
 
-  // Any thread.
+  // Any thread may use the following members.
   ClusterClient& client;
   telemetry::Log& log;
   telemetry::Troubles troubles;
@@ -115,8 +118,9 @@ struct Environment : RuntimeOptions {
   std::array<Counters, kControllerNames.size()> all_counters;
   std::atomic<std::chrono::steady_clock::time_point> leads_until;
   std::atomic<bool> paused{false};       // nothing may be written but the journal and the Lease
-  std::atomic<bool> shows_pause{false};  // the same, once the annotation has been read
-  std::atomic<double> journal_usage{0};  // of the fullest Secret for requests or kept triggers
+  std::atomic<bool> shows_pause{false};  // like `paused`, but false until the Lease is read
+  // How full the fullest Secret for recorded requests or unfinished work is, from 0 to 1.
+  std::atomic<double> journal_usage{0};
   std::atomic<std::size_t> scan_problems{0};  // ReportScanner::problems
   std::atomic<std::size_t> polled{0};         // WatchLimit::polled
   PolicyMetrics policy_metrics;
@@ -126,17 +130,18 @@ struct Environment : RuntimeOptions {
   MemoryTurns memory_turns;
   ThreadPool pool{client.scheduler()};
 
-  // Thread of the loop only.
+  // Only the event loop's thread may use the following members.
   ViewPtr view;
   RuleVersions rule_versions;
   EventRecorder* events = nullptr;
   std::weak_ptr<UnseenWrites> unseen_writes;  // while this replica leads
-  // For every informer of which there is one for each resource.
+  // This limit applies to the informers that are started once for each resource.
   kube::WatchLimit* watch_limit = nullptr;
 };
 
-// Controllers keep their state on the loop, without locks. What blocks runs as a job in the pool.
-// A job can outlive its controller, because losing the Lease destroys the controller at once.
+// Runs a controller's blocking work as jobs in the thread pool. Controllers keep their state on the
+// event loop, without locks. A job can outlive its controller, because losing the Lease destroys
+// the controller at once.
 class Jobs {
  public:
   explicit Jobs(Environment& env) : env_(env) {}
@@ -154,8 +159,8 @@ class Jobs {
       });
     });
   }
-  // A function that `work` may call. It passes copies of its arguments to `callback` on the loop,
-  // unless this has been destroyed.
+  // Returns a function that a job may call. The function passes copies of its arguments to
+  // `callback` on the event loop, unless this object has been destroyed.
   template <typename Callback>
   auto OnLoop(Callback callback) const {
     return [&client = env_.client, alive = std::weak_ptr(alive_),
@@ -165,7 +170,8 @@ class Jobs {
       });
     };
   }
-  // It writes only while this exists, the replica leads and the controllers are not paused.
+  // Returns a writer that writes only while this object exists, the replica leads and the
+  // controllers are not paused.
   Writer LeaderWriter(Controller controller) const;
 
  private:

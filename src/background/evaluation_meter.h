@@ -17,7 +17,7 @@
 
 namespace portcullis::background {
 
-// docs/reference/server-guarantees.md states it.
+// docs/reference/server-guarantees.md states this limit of CPU time.
 inline constexpr std::chrono::seconds kTimeOfPolicy{5};
 
 class EvaluationMeter final : private base::WorkMeter {
@@ -29,14 +29,15 @@ class EvaluationMeter final : private base::WorkMeter {
   EvaluationMeter(const EvaluationMeter&) = delete;
   EvaluationMeter& operator=(const EvaluationMeter&) = delete;
 
-  // As in policy::PolicyTimer.
+  // These three methods work as those of policy::PolicyTimer do.
   void Start(const policy::PolicyInfo& policy);
   std::string_view Spend(std::uint32_t steps);
   void Stop();
 
-  // The policy that has been stopped, or null. After that, the whole evaluation is void.
+  // Returns the policy that the meter has stopped, or null. Once a policy is stopped, the whole
+  // evaluation is invalid.
   const policy::PolicyInfo* stopped() const { return stopped_; }
-  // Which limit it has met.
+  // Returns a message that names the limit which the stopped policy has reached.
   const std::string& why() const { return why_; }
 
  private:
@@ -50,7 +51,7 @@ class EvaluationMeter final : private base::WorkMeter {
   const policy::PolicyInfo* stopped_ = nullptr;
   std::string why_;
 
-  // Of the current policy. Most policies end before the first look at the clock.
+  // These members describe the running policy. Most policies end before the clock is first read.
   const policy::PolicyInfo* policy_ = nullptr;
   std::uint64_t unchecked_ = 0;  // units since the last look at the clock
   std::optional<std::uint64_t> cpu_start_;

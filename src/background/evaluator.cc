@@ -169,7 +169,8 @@ base::Result<engine::Answer> Evaluator::Evaluate(const match::AdmissionRequest& 
     PC_ASSIGN(const std::optional<engine::Answer> answer, Attempt(request, options));
     if (answer) return *answer;
     if (view_.memory_turn->TryToBegin()) continue;
-    // The jobs that have a turn may need the memory of this one's lookups.
+    // Free this job's lookup responses, because the jobs that hold a MemoryTurn may need the
+    // memory.
     memo_ = pinned_;
     if (!view_.memory_turn->Begin()) return Transient("interrupted");
   }
@@ -197,7 +198,8 @@ base::Result<std::optional<engine::Answer>> Evaluator::Attempt(
   const MemoryTurn* turn = view_.memory_turn;
   options.limits.memory = turn == nullptr ? view_.memory : turn->ShareOf(view_.memory);
   options.limits.interrupt = &client_.interrupted();
-  // Observers must not see the attempts that only start lookups, so they get a last one.
+  // Observers must not see the attempts that only start lookups, so one more attempt runs for them
+  // at the end.
   auto* observer = std::exchange(options.observer, nullptr);
   auto* silences = std::exchange(options.silences, nullptr);
   // Only a report can do without one of its policies.
@@ -248,7 +250,8 @@ base::Result<std::optional<engine::Answer>> Evaluator::Attempt(
       memo_since_ = 0;
       return checked.TakeError();
     }
-    // Such an answer produces nothing, which must not be taken as a reason to delete.
+    // An evaluation that read a value as the wrong type produces no objects, which must not be
+    // taken as a reason to delete.
     if (use_ == Use::kWrite && doc::WrongTagReads() != wrong_tag_reads)
       return base::Error(base::ErrorCode::kInvalid, std::string(answer.status.message));
     if (observer == nullptr && silences == nullptr)
@@ -263,12 +266,13 @@ base::Result<void> Evaluator::CheckLookups(const lookup::Session& session) const
   bool has_outage = false;
   bool is_forbidden = false;
   for (const auto& [key, fetch] : memo_.fetches) {
-    if (fetch->target.empty()) continue;  // a registry or a service
+    // Skip the calls that went to a registry or a service, and not to the API server.
+    if (fetch->target.empty()) continue;
     has_outage = has_outage || lookup::IsTransient(fetch->response);
     is_forbidden = is_forbidden || fetch->response.status == 403;
   }
   for (const lookup::Unanswered& item : session.unanswered()) {
-    // A report shows what the policy made of it.
+    // A report shows how the policy handled the failed lookup.
     if (use_ == Use::kReport && !has_outage && (item.was_error || !is_forbidden)) continue;
     return base::Error(has_outage ? base::ErrorCode::kIo : base::ErrorCode::kForbidden,
                        secrets_.Masked(item.why));

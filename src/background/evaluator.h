@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_BACKGROUND_EVALUATOR_H_
 #define PORTCULLIS_BACKGROUND_EVALUATOR_H_
 
-// engine::Evaluate for stored objects, with lookups in the cluster. Blocks; one thread.
+// Runs engine::Evaluate on stored objects, with lookups in the cluster. Calls block, and only one
+// thread may use an Evaluator.
 
 #include <cstddef>
 #include <cstdint>
@@ -23,37 +24,39 @@
 
 namespace portcullis::background {
 
-// The policies in force, and what they are evaluated with. Only `catalog` is required. Immutable
-// once shared.
+// The policies in force, and the settings for evaluating them. Only `catalog` is required. A view
+// is immutable once it is shared.
 struct PolicyView {
   std::shared_ptr<const Catalog> catalog;
   std::shared_ptr<const lookup::Cache> cache = {};
-  std::shared_ptr<const void> owner = {};  // of the borrowed fields
+  std::shared_ptr<const void> owner = {};  // keeps the borrowed fields alive
   const provider::KyvernoSettings* settings = &provider::kDefaultKyvernoSettings;
   const webhooks::RequestFilter* filter = nullptr;
-  // What the webhooks do not see triggers nothing either.
+  // An object that these two fields hide from the webhooks triggers no rule either.
   std::set<std::string> excluded_namespaces = {};
   webhooks::HookFilter selectors = {};
-  // The types with the schema of a custom resource, for mutations.
+  // Returns the type table that includes a custom resource's schema. Mutations need it.
   std::function<std::shared_ptr<const schema::TypeTable>(const match::GroupVersionResource&)>
       types_for = {};
-  std::size_t memory = std::size_t{256} << 20;  // of one evaluation
+  std::size_t memory = std::size_t{256} << 20;  // The memory limit of one evaluation, in bytes.
   bool kyverno_compat = false;
   bool success_events = false;
   std::string success_actions = {};  // comma-separated; empty: all
-  std::string own_namespace = {};    // of the server; it is among the excluded ones
-  bool stops_predicting = false;     // --predict-kyverno=false
+  // The server's own namespace, which is among `excluded_namespaces`.
+  std::string own_namespace = {};
+  bool stops_predicting = false;  // --predict-kyverno=false
   // It is borrowed, and is set only in a job's own copy of the view.
   MemoryTurn* memory_turn = nullptr;
 };
 using ViewPtr = std::shared_ptr<const PolicyView>;
 
-// The request that stands for a stored object. It borrows from both.
+// Returns the admission request that stands for a stored object. The request borrows from
+// `resource` and `object`.
 match::AdmissionRequest RequestFor(const ApiResource& resource, const doc::Value& object,
                                    match::Operation operation = match::Operation::kCreate);
 
-// The policy as it is stored now; null if it is from a file. A transient error if that is not the
-// version that is loaded.
+// Reads the policy from the API server. Returns null for a policy from a file, and a transient
+// error if the stored version is not the loaded one.
 base::Result<doc::Value> CurrentPolicy(ClusterClient& client, const PolicyEntry& policy,
                                        base::Arena& arena);
 
@@ -64,26 +67,30 @@ class Evaluator {
     kWrite,   // lookups are live and limited only by RBAC; if one fails, there is no result
   };
 
-  // Both are borrowed. Evaluations share the responses to their lookups for a few seconds.
+  // `client` and `view` are borrowed. Evaluations share the responses to their lookups for a few
+  // seconds.
   Evaluator(ClusterClient& client, const PolicyView& view, Use use);
 
   // Waits for lookups. Sets the providers and limits of `options`; `only` is honoured. The answer
   // is valid until the next call.
   base::Result<engine::Answer> Evaluate(const match::AdmissionRequest& request,
                                         const engine::Options& options);
-  // Whether resource filters or the webhooks' selectors exempt the object.
+  // Returns true if resource filters or the webhooks' selectors exempt the object.
   base::Result<bool> IsExempt(const match::AdmissionRequest& request);
 
   const PolicyView& view() const { return view_; }
-  // Knows the Secrets that the last evaluation saw.
+  // Returns a mask for the values of the Secrets that the last evaluation saw.
   input::SecretMask& secrets() { return secrets_; }
   // The lookups so far.
   const lookup::Memo& memo() const { return memo_; }
-  // The newest resourceVersion of a Namespace that a policy has read so far; 0: none.
+  // Returns the newest resourceVersion of any Namespace that a policy has read, or 0 if none was
+  // read.
   std::int64_t namespace_version() const { return namespace_version_; }
-  // All later evaluations get the same responses to those lookups, and the same time.
+  // Makes all later evaluations reuse the current time and the responses to the lookups made so
+  // far.
   void PinLookups() { PinLookups(memo_); }
-  // The same for the lookups of another evaluator. Call it before the first evaluation.
+  // Makes all evaluations reuse the time and the lookup responses of another evaluator. Call it
+  // before the first evaluation.
   void PinLookups(const lookup::Memo& memo) {
     pinned_ = memo;
     pinned_.counts.clear();

@@ -17,7 +17,7 @@ namespace {
 
 using doc::Value;
 
-// Whom an exclusion or a condition can tell from an ordinary user.
+// The users that an exclusion or a match condition can treat differently from an ordinary user.
 enum class Users : std::uint8_t { kNobody, kKubelets, kAnybody };
 
 Users UsersNamed(std::string_view name) {
@@ -54,8 +54,8 @@ Users ExcludedUsers(const webhooks::RequestFilter& filter, const Value& conditio
   return out;
 }
 
-// Whether the condition holds for each ordinary user's request about the object. What a watch does
-// not show is left out, so that reading it is an error.
+// Returns true if the condition holds for every request of an ordinary user about the object.
+// Fields that a watch does not show are left out, so that reading them is an error.
 bool AlwaysHolds(std::string_view expression, const ApiResource& resource, const Value& object) {
   const auto environment = std::make_shared<cel::Env>(cel::EnvironmentByName("cel"));
   environment->options = cel::EnvironmentByName("cel")->options;
@@ -96,7 +96,8 @@ bool AlwaysHolds(std::string_view expression, const ApiResource& resource, const
   return true;
 }
 
-// By the Node authorizer and the NodeRestriction plugin. A status is no part of a trigger.
+// Returns true if the Node authorizer and the NodeRestriction plugin let a kubelet write the
+// object. Writes to the status do not count, because the status is no part of a trigger.
 bool MayBeOfKubelet(const ApiResource& resource, const Value& object) {
   constexpr std::string_view kWritten[] = {"nodes",
                                            "csinodes.storage.k8s.io",

@@ -8,11 +8,12 @@
 
 namespace portcullis::background {
 
-// Whether a request about any object may be exempt because of its user. `conditions` are the
-// webhooks' match conditions. The kubelets, which Kyverno's chart excludes, do not count.
+// Returns true if a request about any object may be exempt because of its user. `conditions` are
+// the webhooks' match conditions. The kubelets, which Kyverno's chart excludes, do not count.
 bool ExcludesUsers(const webhooks::RequestFilter& filter, const doc::Value& conditions);
 
-// Whether such a request may have written or deleted the object, which is null if it is unknown.
+// Returns true if a request that Kyverno ignores may have written or deleted the object. `object`
+// is null if it is unknown.
 bool MayBeOfExcludedUser(const PolicyView& view, const ApiResource& resource,
                          const doc::Value& object);
 

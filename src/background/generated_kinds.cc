@@ -13,7 +13,8 @@
 namespace portcullis::background {
 namespace {
 
-// Every form of variable or placeholder has characters that no name in an API has.
+// Returns "*" if `name` has a variable or placeholder. Each of those has characters that no API
+// name has.
 std::string ApiNameOrAny(std::string_view name) {
   return schema::IsDns1123Subdomain(go::ToLower(name)) ? std::string(name) : "*";
 }

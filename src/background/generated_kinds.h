@@ -14,7 +14,7 @@
 
 namespace portcullis::background {
 
-// A part that the rule computes is "*".
+// A kind that a rule can generate. A field is "*" if the rule computes it at run time.
 struct GeneratedKind {
   std::string group;
   std::string kind;      // empty if the rule names only the resource, as a CEL lookup does
@@ -26,12 +26,13 @@ struct GeneratedKind {
   auto operator<=>(const GeneratedKind&) const = default;
 };
 
-// The kinds as the policy names them. `classic_rule` is null for a GeneratingPolicy.
+// Returns the generated kinds as the policy names them. `classic_rule` is null for a
+// GeneratingPolicy.
 std::vector<GeneratedKind> ReadGeneratedKinds(const doc::Value& policy,
                                               const doc::Value& classic_rule);
 
-// The same kinds, each with both its kind and its resource. For a kind that is not installed yet,
-// the resource is a guess; a resource that is not installed is left out.
+// Returns the `named` kinds with both kind and resource filled in. For a kind that is not installed
+// yet, the resource is a guess. A resource that is not installed is left out.
 std::vector<GeneratedKind> ResolveGeneratedKinds(const std::vector<GeneratedKind>& named,
                                                  const schema::TypeTable& types);
 

@@ -52,7 +52,8 @@ std::string_view RuleTypeLabel(const PolicyEntry& policy, std::string_view rule)
   return kNames[static_cast<std::size_t>(policy.TypeOf(rule).value_or(RuleType::kDelete))];
 }
 
-// Kyverno has each label only for some kinds. For the others it is empty here, and so left out.
+// The metric labels of a policy. Kyverno sets each label only for some policy kinds. For other
+// kinds the label is empty here, and so is left out.
 struct PolicyLabels {
   explicit PolicyLabels(const PolicyEntry& policy) : ns(policy.info->ns) {
     const policy::PolicyKind& kind = *policy.info->type;
@@ -174,7 +175,8 @@ void KyvernoMetrics::CountCall(const Catalog& catalog, const match::AdmissionReq
                                            std::uint64_t{base::HashBytes(cause.kind)} << 32U |
                                                static_cast<std::uint64_t>(cause.operation) << 1U |
                                                (cause.is_dry_run ? 1U : 0U));
-  // Both are in the order of evaluation. The rules of a policy share its time equally.
+  // `rows` and `times` are both in the order of evaluation. The rules of a policy share its time
+  // equally.
   for (std::size_t first = 0, end = 0; first < rows.size(); first = end) {
     const policy::PolicyInfo* info = rows[first].policy;
     while (end < rows.size() && rows[end].policy == info) ++end;

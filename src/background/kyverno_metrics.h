@@ -17,7 +17,7 @@
 
 namespace portcullis::background {
 
-// Whether KyvernoMetrics has a family of this name.
+// Returns true if KyvernoMetrics has a metric family of this name.
 bool HasKyvernoMetric(std::string_view name);
 
 struct PolicyTime {
@@ -36,20 +36,22 @@ class KyvernoMetrics {
     std::string_view ns = {};  // of the object
   };
 
-  // These policies are in force from now on. The series of others end. One thread calls it.
+  // Makes the catalog's policies the current ones, and ends the series of all others. Only one
+  // thread calls it.
   void Follow(std::shared_ptr<const Catalog> catalog);
-  // A call of a webhook, with the result of each rule and the time of each policy.
+  // Counts a call of a webhook, with the result of each rule and the time of each policy.
   void CountCall(const Catalog& catalog, const match::AdmissionRequest& request, bool is_mutation,
                  bool is_allowed, std::uint64_t nanoseconds,
                  std::span<const policy::ResultRow> rows, std::span<const PolicyTime> times);
-  // `nanoseconds` is 0 if nobody has measured it.
+  // `nanoseconds` is 0 if the time was not measured.
   void CountResult(const PolicyEntry& policy, std::string_view rule, policy::Outcome outcome,
                    const Cause& cause, std::uint64_t nanoseconds);
 
   void AddTo(telemetry::MetricsText& out) const;
 
  private:
-  // Where a result counts. Both are null for a policy that Kyverno has no metrics for.
+  // The series in which a result is counted. Both are null for a policy that Kyverno has no metrics
+  // for.
   struct ResultSeries {
     telemetry::SeriesTable::Series* results = nullptr;
     telemetry::SeriesTable::Series* durations = nullptr;
@@ -61,7 +63,7 @@ class KyvernoMetrics {
     ResultSeries series;
   };
 
-  // With the mutex held.
+  // The caller must hold the mutex.
   ResultSeries SeriesOf(const PolicyEntry& policy, std::string_view rule, policy::Outcome outcome,
                         const Cause& cause, bool is_timed);
   void CountChange(const PolicyEntry& policy, std::string_view change);
@@ -69,12 +71,13 @@ class KyvernoMetrics {
   mutable std::mutex mutex_;
   std::shared_ptr<const Catalog> catalog_;
   telemetry::SeriesTable requests_{1000};
-  // A histogram takes 18 lines of the page.
+  // The limits for histograms are lower, because each takes 18 lines of the metrics page.
   telemetry::SeriesTable reviews_{200};
   telemetry::SeriesTable results_{4000};
   telemetry::SeriesTable durations_{600};
   telemetry::SeriesTable changes_{1000};
-  // Finding a series by its labels would take a tenth of a request's time.
+  // A cache of recently used series. Finding a series by its labels would take a tenth of a
+  // request's time.
   std::array<Recent, 2048> recent_;
 };
 

@@ -22,7 +22,7 @@ namespace {
 
 using doc::Value;
 
-// Whether `b` has all that `a` has, in any spelling of quantities, such as 4000m and 4.
+// Returns true if `b` has every field of `a`. Quantities such as 4000m and 4 count as equal.
 bool IsPartOf(const Value& a, const Value& b, bool is_quantity = false) {
   if (a.is_map() && b.is_map())
     return std::ranges::all_of(a.as_map(), [&](const doc::MapEntry& entry) {
@@ -93,7 +93,8 @@ class Planner {
     }
   }
 
-  // Call it after all rules, because any of them may take such an object over.
+  // Reports the objects that no rule generates. Call it after all rules, because any rule may take
+  // such an object over.
   void ShowUnclaimed() {
     for (const auto& [uid, one] : unclaimed_) {
       base::Arena arena;
@@ -116,7 +117,8 @@ class Planner {
       for (const ResourcePtr& resource : served_->Matching(rule.resources))
         List(resource, {.ns = rule.policy->info->ns, .metadata_only = metadata_only}, visit);
     };
-    // Their downstreams are never deleted, but other triggers may take them over.
+    // `lost` gets the UIDs of the triggers that are gone. The plan never deletes their generated
+    // objects, but other triggers may take those over.
     auto lost = std::make_shared<std::set<std::string>>();
     for (const auto& [owner, objects] : downstreams_) {
       if (owner.rule == rule.id && rule.synchronizes) lost->insert(owner.trigger_uid);
@@ -244,7 +246,7 @@ class Planner {
 
   void Show(const Change& change) {
     if (!is_shown_ || OnlyRespells(change)) return;
-    // A second trigger would find the work done.
+    // Each change is shown once, because a second trigger would find the work done.
     const std::uint64_t content = change.verb == Change::Verb::kUpdate ? HashOf(change.after) : 0;
     if (shown_.emplace(change.object.Key(), content).second) sink_.change(cause_, change);
   }

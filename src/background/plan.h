@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_BACKGROUND_PLAN_H_
 #define PORTCULLIS_BACKGROUND_PLAN_H_
 
-// Runs the controllers' own reconciliation without writing. Only reads; blocks.
+// Plans what the controllers would change, by running their own reconciliation without writing.
+// Calls block.
 
 #include <functional>
 #include <string>
@@ -15,13 +16,15 @@ namespace portcullis::background {
 struct PlanSink {
   // `cause` is the policy and rule, or the TTL label.
   std::function<void(const std::string& cause, const Change& change)> change;
-  // The plan is incomplete, or a rule would fail.
+  // Is called when the plan is incomplete, or a rule would fail.
   std::function<void(const std::string& cause, const base::Error& error)> problem;
-  // Whether this trigger or candidate for deletion belongs to the plan; unset: all do.
+  // Returns true if this trigger or candidate for deletion belongs to the plan. If the function is
+  // unset, all objects do.
   std::function<bool(const doc::Value& object)> includes = {};
-  // A change that --kyverno-compat prevents. May be unset.
+  // Receives a change that --kyverno-compat prevents. May be unset.
   std::function<void(const std::string& cause, const Hold& hold)> hold = {};
-  // Adds what the journal has on the rule and trigger. Unset: the controllers have never run.
+  // Adds to `task` what the journal has stored about the rule and trigger. It is unset if the
+  // controllers have never run.
   std::function<void(const Owner& owner, RuleTask& task)> recall = {};
   // Receives an object that no rule generates, but that the plan does not delete, because it looks
   // like a copy or its trigger is gone. May be unset.
@@ -29,8 +32,8 @@ struct PlanSink {
       unclaimed = {};
 };
 
-// What the enabled controllers would write when they first start, and what cleanup policies would
-// delete if they were due now. `client` has discovered its resources.
+// Reports to `sink` what the enabled controllers would write when they first start, and what
+// cleanup policies would delete if they were due now. `client` must have run discovery.
 void PlanChanges(ClusterClient& client, const PolicyView& view,
                  const controllers::Selection& enabled, const PlanSink& sink);
 

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_BACKGROUND_RECEIPT_H_
 #define PORTCULLIS_BACKGROUND_RECEIPT_H_
 
-// Tells a waiting admission request whether it has reached the journal.
+// A receipt tells a waiting admission request whether it has been written to the journal, where
+// requests are stored for the leader.
 
 #include <array>
 #include <atomic>
@@ -12,7 +13,7 @@
 
 namespace portcullis::background {
 
-// What becomes of a request that cannot be written to the journal.
+// This enum says what happens to a request that cannot be written to the journal.
 enum class Unrecorded : std::uint8_t {
   kRejected,  // failurePolicy: Fail
   kAdmitted,  // failurePolicy: Ignore
@@ -29,7 +30,7 @@ using DropCounts = std::array<std::atomic<std::uint64_t>, kDropReasonNames.size(
 struct RecordTerms {
   Unrecorded otherwise = Unrecorded::kRejected;
   std::chrono::steady_clock::time_point deadline;
-  // The same for a request that no rule requires.
+  // The deadline for a request that no rule requires to be recorded.
   std::chrono::steady_clock::time_point optional_deadline;
 };
 
@@ -45,9 +46,9 @@ struct Receipt : std::atomic<Recording> {
 
   // Read the next two only once the state is kFailed.
   //
-  // If no journal could take the request: a message that names the policies and the size.
+  // If the request is too large for the journal, this message names the policies and the size.
   std::string too_large;
-  // If the object of the request could not be read: the reason.
+  // If the object of the request could not be read, this is the reason.
   std::string unread;
 };
 

@@ -25,7 +25,8 @@
 namespace portcullis::background {
 namespace {
 
-// The policies of the enabled controllers that name only versions which are not served.
+// Returns a message about the policies of the enabled controllers that name only API versions which
+// are not served.
 std::string VersionProblems(const Environment& env, const ApiResources& served) {
   std::vector<std::string> out;
   std::map<const NamedVersions*, std::string> problems;
@@ -42,19 +43,20 @@ std::string VersionProblems(const Environment& env, const ApiResources& served) 
   return base::Join(out, "; ");
 }
 
-// Whether the leader must see the request for this rule. `rows` are the results of the webhook.
-// `for_deletion` adds the updates after which the rule may no longer generate its objects.
+// Returns true if the leader must see the request for this rule. `rows` are the results of the
+// webhook. `for_deletion` adds the updates after which the rule may no longer generate its objects.
 bool Concerns(const match::AdmissionRequest& request, std::span<const policy::ResultRow> rows,
               const TriggerRule& rule, bool for_deletion) {
   const bool may_delete = for_deletion && rule.deletes_on_record && IsUpdateOfObject(request);
   const auto names_it = [&](const policy::ResultRow& row) {
-    // Another user's request is recorded too, or its effect would be credited to a rejected one.
+    // A skipped update or deletion is recorded too if the rule reads the user. Otherwise its effect
+    // would be credited to another user's rejected request.
     return row.policy == rule.policy->info && rule.Owns(row.rule) &&
            (row.outcome != policy::Outcome::kSkip || may_delete ||
             (rule.reads_requester && !request.old_object.is_null()));
   };
   if (std::ranges::any_of(rows, names_it)) return true;
-  // The update that takes a trigger out of the rule has no result.
+  // An update after which the rule no longer matches the trigger has no result row.
   return may_delete && rule.tells_apart != nullptr && rule.Covers(request, request.resource) &&
          rule.tells_apart(request.old_object, request.object);
 }
@@ -99,7 +101,8 @@ struct Runtime::Parts {
               if (leader && leader->triggers) leader->triggers->RetryFailed();
             }) {}
 
-  // What only the leader runs. The next one starts from the state of the cluster.
+  // The controllers that only the leader runs. The next leader starts from the state of the
+  // cluster.
   struct Leader {
     std::optional<ReportScanner> scanner;
     std::optional<TriggerController> triggers;
@@ -122,9 +125,9 @@ struct Runtime::Parts {
   std::unique_ptr<Leader> leader;
   std::shared_ptr<const ApiResources> resources;
   std::uint64_t last_resync = 0;
-  std::uint64_t last_discovery = 0;  // when it began
-  unsigned discoveries = 0;          // that are under way
-  std::uint64_t release_by = 0;      // 0: it is not stopping
+  std::uint64_t last_discovery = 0;  // when the last discovery began
+  unsigned discoveries = 0;          // the number under way
+  std::uint64_t release_by = 0;      // the shutdown deadline, or 0
   std::uint64_t report_by = 0;       // until when a shutdown waits for admission results
   std::size_t peak_queued = 0;
 };
@@ -206,7 +209,7 @@ void Runtime::Refresh() {
     parts_->trigger_reads.Update();
   parts_->reports.Resume();
   if (parts_->manager) parts_->manager->OnProgress();
-  // They are also loaded again when a CRD changes.
+  // Policies are also reloaded when a CRD changes, so a reload is a reason to run discovery.
   if (has_new_policies) parts_->discovery.StartWithin(500);
   Parts::Leader* leader = parts_->leader.get();
   if (leader == nullptr) return;
@@ -244,12 +247,12 @@ void Runtime::Tick() {
   }
   const bool leads = parts.manager && parts.manager->may_write() && env_.view != nullptr &&
                      parts.switches.is_known();
-  // Within the five seconds by which the Lease outlasts Election::leads.
+  // These three seconds are within the five by which the Lease outlasts Election::leads.
   env_.leads_until = std::chrono::steady_clock::now() + std::chrono::seconds(leads ? 3 : 0);
   if (!leads) {
     parts.leader.reset();
   } else if (!parts.leader) {
-    Refresh();  // the policies that it has caught up with
+    Refresh();  // takes the policies that the new leader has caught up with
     env_.log.Write(telemetry::Level::kInfo, "this replica runs the controllers");
     parts.leader = std::make_unique<Parts::Leader>();
     parts.last_resync = now;
@@ -291,7 +294,7 @@ void Runtime::OnAdmission(const std::shared_ptr<const Catalog>& catalog,
                           bool is_mutation, const input::SecretMask& secrets) {
   using match::Operation;
   constexpr std::size_t kMaxPosted = 1000;
-  // Events about events would never end.
+  // Requests about Events are ignored, because Events about Events would never end.
   if (request.dry_run || request.resource.resource == "events") return;
   const bool is_reported = env_.enabled.reports && answer.allowed && request.sub_resource.empty() &&
                            request.operation != Operation::kDelete;
@@ -303,7 +306,8 @@ void Runtime::OnAdmission(const std::shared_ptr<const Catalog>& catalog,
     const bool is_plain =
         row.exceptions.empty() && (row.outcome == policy::Outcome::kSkip ||
                                    (row.outcome == policy::Outcome::kPass && !wants_successes_));
-    // A mutation that finds its own work done does not take its result back.
+    // A mutation that is skipped because its change is already there must not replace its earlier
+    // result.
     if (is_plain && row.outcome == policy::Outcome::kSkip && is_mutation) continue;
     if ((env_.enabled.events && !is_plain) ||
         (is_reported && policy->is_reported && !policy->Scans(type)))

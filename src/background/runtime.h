@@ -28,7 +28,7 @@ class Runtime {
   Runtime(const Runtime&) = delete;
   Runtime& operator=(const Runtime&) = delete;
 
-  // `current` has something new.
+  // Call this when the `current` callback has a new view of the policies.
   void OnLoaded();
 
   // Takes the results of an admission request for reports and events. Never waits.
@@ -36,8 +36,9 @@ class Runtime {
                    const match::AdmissionRequest& request, const engine::Answer& answer,
                    bool is_mutation, const input::SecretMask& secrets);
 
-  // Records a request for the rules that `rows` name, and for those of the `undecided` policies,
-  // which the leader then matches itself. Null: nothing is recorded, so the request need not wait.
+  // Records a request for the rules that `rows` name, and for the rules of the `undecided`
+  // policies, which the leader then matches itself. Returns null if nothing is recorded, so that
+  // the request need not wait.
   std::shared_ptr<const Receipt> Record(const std::shared_ptr<const Catalog>& catalog,
                                         const match::AdmissionRequest& request,
                                         std::span<const policy::ResultRow> rows,
@@ -50,7 +51,8 @@ class Runtime {
 
   void AddMetrics(telemetry::MetricsText& out) const;
   std::string Problems() const { return env_.troubles.Text() + unreadable_triggers_.Text(); }
-  // How many resources the webhook must read to check reviews, but may not.
+  // Returns how many resources the webhook must read to check reviews, but has no permission to
+  // read.
   std::size_t unreadable_triggers() const { return unreadable_triggers_.count(); }
 
  private:
@@ -58,7 +60,7 @@ class Runtime {
 
   void Refresh();
   void Discover();
-  // Discovers as soon as a second has passed since the last time.
+  // Starts API discovery as soon as a second has passed since the last one.
   void DiscoverSoon();
   void Tick();
   void OnPauseToggled();

@@ -14,7 +14,7 @@
 
 namespace portcullis::background {
 
-// Each new value of this annotation has all failed triggers tried again.
+// Whenever this annotation gets a new value, all failed triggers are retried.
 inline constexpr std::string_view kRetryAnnotation = "portcullis/retry-triggers";
 // The leader sets this annotation of the controllers' own Lease to "true" while it is paused, for
 // whatever reason. It only informs `portcullis triggers`.
@@ -28,7 +28,7 @@ class Switches {
   Switches(const Switches&) = delete;
   Switches& operator=(const Switches&) = delete;
 
-  // Until then, the controllers are paused.
+  // Returns true once it is known whether to pause. Until then, the controllers are paused.
   bool is_known() const { return is_known_; }
 
  private:
@@ -42,7 +42,7 @@ class Switches {
   kube::Lease lease_;  // only read
   net::Timer timer_;
   kube::ApiClient::CallId call_ = 0;
-  unsigned refusals_ = 0;  // of the first read
+  unsigned refusals_ = 0;  // 403 responses to the first read
   bool is_known_ = false;
   std::string last_retry_;
 };

@@ -10,11 +10,12 @@
 namespace portcullis::background {
 namespace {
 
-// In milliseconds. An authorizer other than RBAC changes its answer without an event.
+// Permissions are checked again after these times, in milliseconds, because an authorizer other
+// than RBAC changes its answer without an event.
 constexpr std::uint64_t kRecheckOfDeniedRead = 30'000;
 constexpr std::uint64_t kRecheckOfAllowedRead = 300'000;
 
-// Nobody is asked to grant a wildcard, so the resources behind one are left out.
+// Removes wildcard resources from the rules, because operators are never asked to grant a wildcard.
 std::vector<match::Rule> WithoutWildcards(std::vector<match::Rule> rules) {
   for (match::Rule& rule : rules)
     std::erase_if(rule.resources, [](const auto& pattern) { return pattern.resource == "*"; });

@@ -1,9 +1,10 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGER_READS_H_
 #define PORTCULLIS_BACKGROUND_TRIGGER_READS_H_
 
-// Finds the triggers that the webhook may not `get`, although a cluster-wide rule reads their
-// requester. Their reviews are recorded unchecked (triggers/journal/review_screen.h), so an alert
-// must name them before somebody invents one. Thread of the loop only.
+// Finds the trigger resources that the webhook may not `get`, although a cluster-wide rule reads
+// the requesting user. Their AdmissionReviews are recorded unchecked
+// (triggers/journal/review_screen.h), so an alert must name them before a client forges a review.
+// Use it only on the event loop's thread.
 
 #include <map>
 #include <string>
@@ -14,16 +15,16 @@ namespace portcullis::background {
 
 class TriggerReads {
  public:
-  // Both are borrowed. `lacking` gets an entry for each such resource.
+  // Both arguments are borrowed. `lacking` gets an entry for each resource that cannot be read.
   TriggerReads(Environment& env, telemetry::Troubles& lacking);
 
-  // The policies, the resources or our permissions have changed.
+  // Call this when the policies, the served resources or our permissions have changed.
   void Update();
 
  private:
   struct Need {
     ResourcePtr resource;
-    // One of the policies that need it, for the message.
+    // One of the policies that need to read the resource. The message names it.
     std::string policy;
   };
 

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_BACKGROUND_VIOLATION_COUNTS_H_
 #define PORTCULLIS_BACKGROUND_VIOLATION_COUNTS_H_
 
-// How many reports have a failure of each policy. Thread-safe.
+// Counts, for each policy, the reports in which it fails. It is thread-safe.
 
 #include <map>
 #include <memory>
@@ -18,13 +18,15 @@ namespace portcullis::background {
 
 class ViolationCounts {
  public:
-  // The results of one report count for as long as a copy of its token exists. Null: none fails.
+  // The failures of a report are counted for as long as a copy of its token exists. The token is
+  // null if the report has no failure.
   using Token = std::shared_ptr<const void>;
   Token Count(std::span<const doc::Value> results);
   void AddTo(telemetry::MetricsText& out) const;
 
  private:
-  using Policy = std::pair<std::string, std::string>;  // source and name, as in a result
+  // The `source` and `policy` fields of a result in a report.
+  using Policy = std::pair<std::string, std::string>;
 
   // Reports that fail the same policies share a token, so its use count is their number.
   mutable std::mutex mutex_;

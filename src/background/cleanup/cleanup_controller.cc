@@ -15,7 +15,7 @@ namespace {
 
 using doc::Value;
 
-// Fails if the run should be repeated.
+// Runs a cleanup policy once. Returns an error if the run should be repeated.
 base::Result<void> CleanUp(Environment& env, const Writer& writer, const PolicyView& view,
                            const PolicyEntry& policy) {
   constexpr std::size_t kMaxLoggedFailures = 10;
@@ -67,7 +67,7 @@ base::Result<void> RunIfDue(Environment& env, const Writer& writer, const Policy
   constexpr unsigned kMaxRuns = 4;
   base::Arena arena;
   PC_ASSIGN(const Value stored, CurrentPolicy(env.client, policy, arena));
-  // A new schedule has missed nothing.
+  // After an edit, the schedule counts from that edit, so that a new schedule has no missed runs.
   const bool is_edited = IntegerAt(stored, {"metadata", "generation"}) > 1;
   last = std::max({last, is_edited ? LastWriteOf(stored).by_anyone : CreationOf(stored).seconds,
                    SecondsOf(MapAt(stored, "status").StringAt("lastExecutionTime"))});

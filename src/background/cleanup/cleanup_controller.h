@@ -16,18 +16,19 @@ namespace portcullis::background {
 class CleanupController {
  public:
   explicit CleanupController(Environment& env);
-  // Policies may have changed.
+  // Call this when the policies may have changed.
   void Update();
-  // A pause has ended.
+  // Call this when a pause of the controllers has ended.
   void Resume() { queue_.Resume(); }
 
  private:
   struct Schedule {
     std::int64_t digest = 0;
     std::int64_t last = 0;  // the last run of this process, or when it loaded a policy from a file
-    // A run stops when this is replaced, with any change of the policy or of exceptions.
+    // A run stops when this token is replaced, which happens when the policy or any exception
+    // changes.
     std::shared_ptr<const bool> token;
-    unsigned attempts = 0;  // of the run that is due
+    unsigned attempts = 0;  // failed attempts of the run that is due
   };
 
   void Reconcile(const std::string& key, const controllers::WorkQueue::Done& done);

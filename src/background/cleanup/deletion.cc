@@ -16,7 +16,8 @@ namespace {
 
 using doc::Value;
 
-// The resources that the policy means. A kind without a group stands for one of them only.
+// Returns the resources that the cleanup policy selects. A kind without a group selects only one
+// resource.
 std::vector<ResourcePtr> ResourcesToClean(const PolicyEntry& policy, const ApiResources& served,
                                           const schema::TypeTable& types,
                                           const Deleter::Callbacks& callbacks) {
@@ -73,7 +74,8 @@ std::optional<std::int64_t> NextRun(const PolicyEntry& policy, std::int64_t last
 }
 
 base::Result<void> Deleter::Authorize(const ObjectRef& ref, const controllers::Permission& needed) {
-  // Taking over must not delete more than Kyverno's cleanup controller could.
+  // After a migration from Kyverno, cleanup must not delete more than Kyverno's cleanup controller
+  // could.
   if (!knows_account_ && account_.empty() && view_.kyverno_compat && !writer_.plan) {
     base::Arena arena;
     PC_ASSIGN(const Value found,
@@ -130,7 +132,8 @@ base::Result<bool> Deleter::Consider(Evaluator& evaluator, const PolicyEntry& po
       return base::Error(
           base::ErrorCode::kInvalid,
           ref.Describe() + ": " + evaluator.secrets().Masked(std::string(row.message)));
-    if (!row.exceptions.empty()) return false;  // also one that is reported as a pass
+    // An exception keeps the object, even if the result is reported as a pass.
+    if (!row.exceptions.empty()) return false;
   }
   if (answer.produced.empty()) return false;
   PC_ASSIGN(const bool is_exempt, evaluator.IsExempt(request));

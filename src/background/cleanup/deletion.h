@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_BACKGROUND_CLEANUP_DELETION_H_
 #define PORTCULLIS_BACKGROUND_CLEANUP_DELETION_H_
 
-// Deletions by cleanup policies and by the TTL label. Blocks; one thread.
+// Deletes objects for cleanup policies and for the TTL label. Calls block, and only one thread may
+// use a Deleter.
 
 #include <cstdint>
 #include <functional>
@@ -24,10 +25,10 @@ class Deleter {
       : writer_(std::move(writer)), view_(view), account_(std::move(account)) {}
 
   struct Callbacks {
-    // Asked before an object is evaluated.
+    // Is called before an object is evaluated. If it returns false, the object is skipped.
     std::function<bool(const doc::Value& object)> includes;
     std::function<void(const doc::Value& object)> deleted;
-    // The object or resource is kept.
+    // Receives the error because of which an object or a whole resource is kept.
     std::function<void(const base::Error& error)> failed;
   };
   // Deletes what a cleanup policy selects now.
@@ -36,7 +37,8 @@ class Deleter {
   // Deletes the object if its TTL has passed.
   base::Result<void> Expire(const ResourcePtr& resource, const doc::Value& object);
 
-  // How many selected objects were kept for a resource filter or an excluded namespace.
+  // Returns how many selected objects were kept because of a resource filter or an excluded
+  // namespace.
   std::size_t exempted() const { return exempted_; }
 
  private:
@@ -53,9 +55,9 @@ class Deleter {
   std::map<std::pair<std::string, std::string_view>, bool> allowed_;  // by collection path and verb
 };
 
-// When the object's TTL ends; nullopt if it has none, or an invalid one.
+// Returns when the object's TTL ends, or nullopt if it has no valid TTL.
 std::optional<std::int64_t> ExpiryOf(const doc::Value& object);
-// The first time of the policy's schedule after `last`; nullopt: there is none.
+// Returns the first time after `last` on the policy's schedule, or nullopt if there is none.
 std::optional<std::int64_t> NextRun(const PolicyEntry& policy, std::int64_t last);
 
 }  // namespace portcullis::background

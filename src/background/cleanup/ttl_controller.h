@@ -17,9 +17,9 @@ namespace portcullis::background {
 class TtlController {
  public:
   explicit TtlController(Environment& env);
-  // Resources or permissions may have changed.
+  // Call this when the served resources or our permissions may have changed.
   void Update() { survey_.StartWithin(2000); }
-  // A pause has ended.
+  // Call this when a pause of the controllers has ended.
   void Resume() { queue_.Resume(); }
 
  private:

@@ -25,18 +25,19 @@ struct ApiResource {
   bool namespaced = false;
   bool is_stored = false;  // it can be listed and watched
   bool is_deletable = false;
-  bool is_preferred = false;  // among its versions
-  bool has_status = false;    // as a subresource; otherwise `status` is a field like any other
+  bool is_preferred = false;  // this is the resource's preferred version
+  // True if `status` is a subresource. Otherwise it is a field like any other.
+  bool has_status = false;
   bool is_listable = false;
 
   std::string api_version() const { return match::ApiVersionString(group, version); }
-  // "deployments.apps", for every version.
+  // Returns a name such as "deployments.apps", which is the same for every version.
   std::string name() const { return match::GroupResourceString(group, plural); }
   std::string Path(std::string_view ns = {}) const;
-  // The object with its apiVersion and kind, which the items of a list lack.
+  // Returns the object with its apiVersion and kind, which the items of a list lack.
   doc::Value Typed(const doc::Value& object, base::Arena& arena) const;
-  // What an update of the object itself can change: ContentOf, and `status` unless that is a
-  // subresource.
+  // Returns the fields that an update of the object itself can change: those of ContentOf, and
+  // `status` unless it is a subresource.
   doc::Value Updatable(const doc::Value& object, base::Arena& arena) const;
 
   bool operator==(const ApiResource&) const = default;
@@ -50,13 +51,13 @@ struct ObjectRef {
 
   static ObjectRef Of(const ResourcePtr& resource, const doc::Value& object);
   std::string Path() const;
-  // "deployments.apps/shop/web", for every version.
+  // Returns a key such as "deployments.apps/shop/web", which is the same for every version.
   std::string Key() const { return resource->name() + "/" + ns + "/" + name; }
-  // "Deployment shop/web".
+  // Returns a text such as "Deployment shop/web".
   std::string Describe() const {
     return resource->kind + " " + ns + (ns.empty() ? "" : "/") + name;
   }
-  // Whether the path addresses exactly one object.
+  // Returns true if Path() addresses exactly one object.
   bool is_valid() const;
 };
 
@@ -67,18 +68,19 @@ class ApiResources {
 
   const kube::ApiDiscovery& discovery() const { return discovery_; }
   const std::vector<ResourcePtr>& all() const { return all_; }
-  // Null: it is not served. An empty `version` means the preferred one.
+  // Returns null if the resource is not served. An empty `version` means the preferred one.
   ResourcePtr Find(std::string_view group, std::string_view version, std::string_view plural) const;
-  // The resource in the same version, or else in the preferred one. Null: none is served.
+  // Returns the resource in the same version, or else in the preferred one. Returns null if no
+  // version is served.
   ResourcePtr Served(const ApiResource& resource) const;
-  // Whether the server of the group is down, so that its resources may be missing.
+  // Returns true if the group's aggregated API server is down, so that its resources may be
+  // missing.
   bool IsStale(const std::string& group) const { return discovery_.stale_groups().contains(group); }
   // An empty `api_version` means any group.
   ResourcePtr FindKind(std::string_view api_version, std::string_view kind) const;
-  // The stored resources that the rules name, whatever their operations, each in its best version.
-  // Wildcards leave out Events, Leases and reports, which change constantly or in response to a
-  // scan.
-  // With `lists_only`, also those that a rule names and that can be listed but not watched.
+  // Returns the stored resources that the rules name, whatever their operations, each in its best
+  // version. Wildcards leave out Events, Leases and reports, which change constantly or in response
+  // to a scan. `lists_only` adds the named resources that can be listed but not watched.
   std::vector<ResourcePtr> Matching(std::span<const match::Rule> rules,
                                     bool lists_only = false) const;
 
@@ -89,9 +91,9 @@ class ApiResources {
   std::vector<ResourcePtr> all_;  // one for each resource of discovery_
 };
 
-// Events, Leases and reports.
+// Returns true for Events, Leases and reports.
 bool IsBookkeeping(const ApiResource& resource);
-// Whether to search it for generated objects and TTL labels.
+// Returns true if the controllers search this resource for generated objects and TTL labels.
 bool IsSearchedForLabels(const ApiResource& resource);
 
 }  // namespace portcullis::background

@@ -12,7 +12,8 @@ namespace {
 
 using doc::Value;
 
-// The names of RBAC objects can contain the selector's own syntax.
+// Returns a field selector for one name. The name is escaped, because the names of RBAC objects can
+// contain the selector's own syntax.
 std::string NameSelector(std::string_view name) {
   std::string selector = "metadata.name=";
   for (const char c : name) {

@@ -33,16 +33,18 @@ namespace portcullis::background {
 // A failure that may go away by itself. It says nothing about the state of the cluster.
 inline base::Error Transient(std::string text) { return {base::ErrorCode::kIo, std::move(text)}; }
 inline bool IsTransient(const base::Error& error) { return error.code == base::ErrorCode::kIo; }
-// The error of a failed call: transient, or kForbidden, kNotFound or kInvalid.
+// Returns the error of a failed call. It is transient, or has the code kForbidden, kNotFound or
+// kInvalid.
 base::Error ErrorOf(std::string_view action, const kube::ApiAnswer& answer);
-// Whether the API server says that the object does not exist, as opposed to its resource.
+// Returns true if the API server says that the object does not exist. Returns false if the whole
+// resource is missing.
 bool IsMissing(const kube::ApiAnswer& answer);
 
 struct ListOptions {
   std::string_view ns = {};
   std::string_view label_selector = {};
   bool metadata_only = false;
-  int page_size = 100;         // at most; see kube/page_size.h
+  int page_size = 100;         // the largest page; see kube/page_size.h
   std::string_view name = {};  // only the object with this name
 };
 
@@ -59,13 +61,13 @@ class ClusterClient {
   ClusterClient(const ClusterClient&) = delete;
   ClusterClient& operator=(const ClusterClient&) = delete;
 
-  // Runs `task` on the loop, in the order of the calls. Any thread.
+  // Runs `task` on the event loop, in the order of the calls. Any thread may call it.
   void Post(std::function<void()> task);
-  // For the thread of the loop.
+  // Only the event loop's thread may use this client.
   kube::ApiClient& api() { return *api_; }
   // Null unless this is a simulation.
   Scheduler* scheduler() const { return scheduler_; }
-  // Configure it before the first evaluation.
+  // Returns the settings for lookups. Configure them before the first evaluation.
   lookup::ClusterAccess& access() { return access_; }
   // Makes all blocking calls fail, now and later.
   void Interrupt();
@@ -74,29 +76,32 @@ class ClusterClient {
   void Stop();
   const std::atomic<bool>& interrupted() const { return interrupted_; }
 
-  // The rest blocks, and is for any thread but that of the loop. Values live in `arena`.
+  // The following methods block, so the event loop's thread must not call them. The returned values
+  // live in `arena`.
 
   void RunOnLoop(const std::function<void()>& task);
-  // Follows Retry-After a few times, while `may_repeat` is null or true.
+  // Sends the request, and repeats it a few times after a Retry-After, unless `may_repeat` returns
+  // false.
   kube::ApiAnswer Call(const kube::ApiRequest& request, base::Arena& arena,
                        const std::function<bool()>& may_repeat = {});
-  // Null: the object does not exist.
+  // Returns null if the object does not exist.
   base::Result<doc::Value> Get(const std::string& path, base::Arena& arena,
                                std::string_view accept = "application/json");
   // Visits each object, page by page, until `visit` returns false.
   base::Result<void> List(const ApiResource& resource, const ListOptions& options,
                           const std::function<bool(const doc::Value& object)>& visit);
-  // The page at `token`, which starts empty. It becomes that of the next page, or empty at the end.
+  // Returns the page at `token`, which is empty for the first page. Sets `token` to that of the
+  // next page, or clears it after the last page.
   base::Result<std::vector<doc::Value>> ListPage(const ApiResource& resource,
                                                  const ListOptions& options, std::string& token,
                                                  base::Arena& arena);
   // Like Get, for callers that RBAC allows only to list.
   base::Result<doc::Value> ListOne(const ObjectRef& object, base::Arena& arena);
-  // The watch events of one object since a resourceVersion, as far as they arrive in a second.
-  // Fails with kNotFound if the API server no longer has them.
+  // Returns the watch events of one object since a resourceVersion, as far as they arrive in a
+  // second. Fails with kNotFound if the API server no longer has them.
   base::Result<std::vector<doc::Value>> History(const ObjectRef& object, std::string_view version,
                                                 base::Arena& arena);
-  // False: it was interrupted.
+  // Waits until all lookups in `memo` are answered. Returns false if the client is interrupted.
   bool WaitFor(const lookup::Memo& memo) {
     return WaitUntil([&memo] { return memo.is_complete(); });
   }
@@ -105,11 +110,12 @@ class ClusterClient {
   bool WaitUntil(const std::function<bool()>& is_done);
   void WakeWaiters();
 
-  // Updates resources(). The pointer changes only if they have.
+  // Runs API discovery and updates resources(). That pointer changes only if the resources have
+  // changed.
   base::Result<void> Discover();
   // Null before the first discovery. Does not block.
   std::shared_ptr<const ApiResources> resources() const;
-  // Discovers again if the kind is unknown.
+  // Returns the resource of a kind. Runs discovery again if the kind is unknown.
   base::Result<ResourcePtr> ResourceOf(std::string_view api_version, std::string_view kind);
 
  private:
@@ -134,7 +140,8 @@ class ClusterClient {
   std::atomic<bool> interrupted_{false};
 
   mutable std::mutex mutex_;
-  std::condition_variable progress_;  // of fetches and RunOnLoop
+  // Is notified when a lookup or a task of RunOnLoop has finished.
+  std::condition_variable progress_;
   std::set<std::condition_variable*> callers_;
   std::vector<std::function<void()>> posted_;
   std::shared_ptr<const ApiResources> resources_;

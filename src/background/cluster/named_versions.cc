@@ -10,7 +10,9 @@
 namespace portcullis::background {
 
 NamedVersions::NamedVersions(const policy::IndexEntry& index) : kinds_(index.kinds) {
-  constexpr std::size_t kMaxNames = 512;  // a tenant's policy could have millions of combinations
+  // The list is limited, because a tenant's policy could name millions of combinations of group,
+  // version and resource.
+  constexpr std::size_t kMaxNames = 512;
   for (const match::Rule& rule : index.rules) {
     if (all_.size() + rule.groups.size() * rule.versions.size() * rule.resources.size() > kMaxNames)
       continue;

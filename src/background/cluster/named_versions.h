@@ -17,10 +17,11 @@ class NamedVersions {
   NamedVersions() = default;
   explicit NamedVersions(const policy::IndexEntry& index);
 
-  // Follows the name of the policy: "cannot read widgets.acme.io: ...". Empty if each of its
-  // resources is served in a version that it names, or is not served at all.
+  // Returns a message to put after the policy's name, such as "cannot read widgets.acme.io: ...".
+  // Returns "" if each resource of the policy is served in a version that the policy names, or is
+  // not served at all.
   std::string Problem(const ApiResources& served) const;
-  // Those of a classic policy, as it has written them.
+  // Returns the kinds of a classic policy, as they are written in the policy.
   const std::vector<policy::IndexEntry::KindUse>& kinds() const { return kinds_; }
 
  private:

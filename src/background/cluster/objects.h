@@ -31,8 +31,8 @@ inline constexpr std::string_view kFieldManager = "portcullis";
 inline bool IsTerminating(const doc::Value& object) {
   return !MetadataField(object, "deletionTimestamp").empty();
 }
-// Whether its labels say that a cluster-wide policy generates it. Namespaced policies must not
-// change such an object: they would act with the controllers' permissions.
+// Returns true if the object's labels say that a cluster-wide policy generates it. Namespaced
+// policies must not change such an object: they would act with the controllers' permissions.
 inline bool IsOfClusterPolicy(const doc::Value& object) {
   const doc::Value labels = LabelsOf(object);
   return !labels.StringAt(kPolicyNameLabel).empty() &&
@@ -41,15 +41,17 @@ inline bool IsOfClusterPolicy(const doc::Value& object) {
 doc::Value WithMetadata(const doc::Value& object, std::string_view field, const doc::Value& value,
                         base::Arena& arena);
 
-// What users write: the object without its type, its status and the metadata that the server sets.
+// Returns the fields that users write: the object without its type, its status and the metadata
+// that the server sets.
 doc::Value ContentOf(const doc::Value& object, base::Arena& arena);
-// Independent of the order of fields, and the same in every process and release.
+// Returns a hash that does not depend on the order of fields, and is the same in every process and
+// release.
 std::uint64_t HashOf(const doc::Value& value);
 std::uint64_t ContentHash(const doc::Value& object);
-// Whether `whole` has every field of `part`. Empty values equal missing ones.
+// Returns true if `whole` has every field of `part`. Empty values equal missing ones.
 bool Covers(const doc::Value& whole, const doc::Value& part);
 
-// Seconds since 1970; 0 for an invalid timestamp.
+// Returns the timestamp in seconds since 1970, or 0 if it is invalid.
 std::int64_t SecondsOf(std::string_view timestamp);
 std::int64_t NowSeconds();
 
@@ -61,14 +63,15 @@ struct Moment {
   auto operator<=>(const Moment&) const = default;
 };
 Moment CreationOf(const doc::Value& object);
-// Whether the field manager is that of our controllers or of Kyverno's.
+// Returns true if the field manager is that of our controllers or of Kyverno's.
 bool IsControllersManager(std::string_view manager);
-// The last write of more than the status, according to managedFields.
+// The times at which an object was last written, according to managedFields. Writes to the status
+// do not count.
 struct LastWrite {
   std::int64_t by_anyone = 0;
-  std::int64_t by_others = 0;       // than our controllers and Kyverno's; 0: never
-  bool by_controllers = false;      // they own some of its fields
-  std::int64_t of_controllers = 0;  // when they last wrote them
+  std::int64_t by_others = 0;       // by neither our controllers nor Kyverno's; 0 if never
+  bool by_controllers = false;      // those controllers own some of the object's fields
+  std::int64_t of_controllers = 0;  // when those controllers last wrote the object
 };
 LastWrite LastWriteOf(const doc::Value& object);
 

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_BACKGROUND_CLUSTER_PERMISSIONS_H_
 #define PORTCULLIS_BACKGROUND_CLUSTER_PERMISSIONS_H_
 
-// Asks the API server what RBAC allows. Blocks.
+// These functions ask the API server what RBAC allows, and block until it answers.
 
 #include <string_view>
 #include <vector>
@@ -10,12 +10,12 @@
 
 namespace portcullis::background {
 
-// Whether `user` may use the verb in the namespace. An empty `user` is this process.
+// Returns true if `user` may use the verb on `object`. An empty `user` means this process.
 base::Result<bool> IsAllowed(ClusterClient& client, std::string_view user, std::string_view verb,
                              const ObjectRef& object);
 
-// The resources that this process may list, watch and delete in all namespaces, in their preferred
-// versions.
+// Returns the resources that this process may list, watch and delete in all namespaces, in their
+// preferred versions.
 base::Result<std::vector<ResourcePtr>> DeletableResources(ClusterClient& client);
 
 }  // namespace portcullis::background

@@ -14,7 +14,7 @@ class Scheduler {
  public:
   virtual ~Scheduler() = default;
 
-  // Runs `task` later, never from here.
+  // Runs `task` later, never during this call.
   virtual void Start(std::function<void()> task) = 0;
   // Suspends the calling task until `is_done` holds, or the time has passed.
   virtual void Block(const std::function<bool()>& is_done,

@@ -23,7 +23,8 @@ base::Result<void> CheckWrite(const Writer& writer, const ObjectRef& ref) {
   return {};
 }
 
-constexpr std::uint64_t kWriteTimeout = 40'000;  // longer than the API server's
+// This timeout, in milliseconds, is longer than the API server's own.
+constexpr std::uint64_t kWriteTimeout = 40'000;
 
 base::Result<Value> Store(const Writer& writer, const Change& change, const WriteOptions& options,
                           base::Arena& arena) {
@@ -57,7 +58,8 @@ base::Result<Value> Store(const Writer& writer, const Change& change, const Writ
   const std::int64_t version = CreationOf(answer.object).version;
   if (own != nullptr)
     own->End(ref.Key(), version == CreationOf(change.before).version ? 0 : version);
-  // The API server looks at the name last, so nothing else speaks against the object.
+  // The API server checks last whether the name is taken, so the object has passed all other
+  // checks.
   if (creates && options.is_dry_run && answer.object.StringAt("reason") == "AlreadyExists")
     return change.after;
   if (!answer.ok()) return ErrorOf((creates ? "create " : "update ") + ref.Describe(), answer);
@@ -144,15 +146,17 @@ base::Result<void> Writer::Delete(const ObjectRef& ref, const Value& live,
   const Value preconditions =
       MapWithoutUnset(arena, {{"uid", Value::String(MetadataField(live, "uid"))},
                               {"resourceVersion", MetadataField(live, "resourceVersion")}});
-  // Rules and cleanup use one account, and only the options tell a later leader who has deleted a
-  // generated object. So cleanup asks for Background in its other spelling.
+  // Rules and cleanup use one account, so only the delete options tell a later leader which of them
+  // has deleted a generated object. Cleanup therefore asks for Background propagation with
+  // `orphanDependents: false`.
   const bool looks_like_rule = own == nullptr && options.propagation == "Background" &&
                                LabelsOf(live).Find(kPolicyNameLabel) != nullptr;
   const std::string body = json::ToString(MapWithoutUnset(
       arena, {{"preconditions", preconditions},
               {"propagationPolicy", looks_like_rule ? std::string_view() : options.propagation},
               {"orphanDependents", looks_like_rule ? Value::Bool(false) : Value()}}));
-  // The preconditions do not cover the cause of a rule's deletion, so the rule runs again instead.
+  // A rule's DELETE is not repeated, because its preconditions do not cover the reason for the
+  // deletion. The rule runs again instead.
   const auto may_repeat = [this] { return own == nullptr && (!may_write || may_write()); };
   const kube::ApiAnswer answer = client.Call(
       {.target = ref.Path(), .method = "DELETE", .body = body, .silence = kWriteTimeout}, arena,

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_BACKGROUND_CLUSTER_WRITER_H_
 #define PORTCULLIS_BACKGROUND_CLUSTER_WRITER_H_
 
-// Every write to reports and to users' objects. Updates and deletions carry the UID and the
-// resourceVersion of the object that the decision was based on. Blocks.
+// Every write to reports and to users' objects goes through Writer. Updates and deletions carry the
+// UID and the resourceVersion of the object that the decision was based on. Calls block.
 
 #include <atomic>
 #include <cstddef>
@@ -37,9 +37,10 @@ class OwnWrites {
   void Begin(const std::string& key);
   // `version` is the resourceVersion that was written, or 0.
   void End(const std::string& key, std::int64_t version);
-  // Nullopt: not known until a write to the object has ended.
+  // Returns true if this process wrote that version of the object. Returns nullopt if the answer is
+  // unknown until a running write has ended.
   std::optional<bool> Contains(const std::string& key, std::int64_t version) const;
-  // Call it before the request is sent.
+  // Notes that this process deletes the object. Call it before the DELETE request is sent.
   void NoteDeletion(std::string_view uid);
   bool HasDeleted(std::string_view uid) const;
 
@@ -63,40 +64,43 @@ struct WriteOptions {
 
 struct DeleteOptions {
   std::string_view propagation = {};
-  // The reason, for the log.
+  // The next three fields give the reason for the deletion in the log.
   std::string_view policy = {};
   std::string_view ttl = {};
   std::string_view reason = {};
 };
 
-// Pointers are borrowed, and may be null.
+// Creates, updates and deletes objects. Its pointers are borrowed, and may be null.
 struct Writer {
   ClusterClient& client;
-  // Set: writes are told to it instead of being sent.
+  // If this function is set, it receives each write, and nothing is sent to the API server.
   std::function<void(const Change&)> plan = {};
-  // Asked before each write: whether it is still allowed.
+  // Is called before each write, and returns whether writing is still allowed.
   std::function<bool()> may_write = {};
   std::atomic<std::uint64_t>* writes = nullptr;
   telemetry::Log* log = nullptr;  // for deletions, and updates with a reason
   OwnWrites* own = nullptr;
   std::string tenant = {};  // if set, the only namespace that may be written
   controllers::OtherWriters* other_writers = nullptr;
-  // For a plan, which cannot send a dry run: the object as admission would leave it.
+  // Returns the object as admission would leave it. A plan uses this function, because it cannot
+  // send a dry run.
   std::function<doc::Value(const Change&, base::Arena&)> admit = {};
 
-  // Whether an update of `live` must wait because another writer keeps undoing it.
+  // Returns true if an update of `live` must wait because another writer keeps undoing it.
   bool BacksOff(const controllers::IntendedWrite& write, const doc::Value& live) const;
-  // Call it after that update, with the object that was stored.
+  // Call this after an update that BacksOff has allowed, with the object that was stored.
   void Wrote(const controllers::IntendedWrite& write, const doc::Value& stored) const;
 
-  // Both return the stored object. A dry run of Create also succeeds if only the name is taken.
+  // Create and Update return the stored object. A dry run of Create also succeeds if its only
+  // problem is that the name is taken.
   base::Result<doc::Value> Create(const ObjectRef& ref, const doc::Value& object,
                                   const WriteOptions& options, base::Arena& arena) const;
   // Fails with a transient error if the stored object is no longer `live`.
   base::Result<doc::Value> Update(const ObjectRef& ref, const doc::Value& live,
                                   const doc::Value& object, const WriteOptions& options,
                                   base::Arena& arena) const;
-  // The same. An object that is gone already is a success.
+  // Fails with a transient error if the stored object is no longer `live`. Succeeds if the object
+  // is already gone.
   base::Result<void> Delete(const ObjectRef& ref, const doc::Value& live,
                             const DeleteOptions& options = {}) const;
 };

@@ -22,7 +22,7 @@ constexpr std::size_t kMaxSeries = 2 * kMaxQueuedEvents;
 constexpr std::uint64_t kSeriesUpdate = 10'000;  // milliseconds between two writes of a count
 constexpr std::uint64_t kSeriesLife = 600'000;
 
-// Whether an Event was refused because its namespace is gone, or is being deleted.
+// Returns true if an Event was refused because its namespace is gone, or is being deleted.
 bool IsForDeletedNamespace(const kube::ApiAnswer& answer) {
   const doc::Value details = MapAt(answer.object, "details");
   return (answer.is_absent() && details.StringAt("kind") == "namespaces") ||
@@ -64,7 +64,8 @@ void EventRecorder::Record(Event event) {
        (!actions.empty() && actions.find(event.action) == std::string::npos)))
     return;
   event.note = base::Shortened(base::ToValidUtf8(event.note), 1024);
-  // Each attempt to create a denied object has another UID, so that of `related` does not count.
+  // The key leaves out the UID of `related`, because each attempt to create a denied object has
+  // another UID.
   const std::string key = std::to_string(std::hash<std::string>()(
       (event.regarding.Describe() + event.regarding.uid + event.related.Describe() + event.note)
           .append(event.component)));
@@ -181,7 +182,8 @@ void EventRecorder::RecordFindings(std::string_view component, const Catalog& ca
       Record({component, "PolicyApplied", mutated ? "Resource Mutated" : "Resource Passed", policy,
               object, object.Describe() + (mutated ? " is successfully mutated" : ": pass")});
     }
-    if (finding.outcome == Outcome::kError) continue;  // its exceptions exempted nothing
+    // If the result is an error, its exceptions have exempted nothing, so they get no events.
+    if (finding.outcome == Outcome::kError) continue;
     for (const std::string& key : finding.exceptions) {
       const std::size_t slash = key.find('/');
       const Subject exception{

@@ -18,7 +18,7 @@
 namespace portcullis::background {
 
 struct Event {
-  std::string_view component;  // these three are literals
+  std::string_view component;  // this and the next two must be string literals
   std::string_view reason;
   std::string_view action;
   Subject regarding;
@@ -30,12 +30,12 @@ class EventRecorder {
  public:
   explicit EventRecorder(Environment& env);
 
-  // Does nothing unless such events are enabled.
+  // Queues the event, unless events of its type are disabled.
   void Record(Event event);
-  // The events for the results of a request or a scan.
+  // Records the events for the results of a request or a scan.
   void RecordFindings(std::string_view component, const Catalog& catalog, const Subject& object,
                       std::span<const Finding> findings, bool is_blocked);
-  // A pause has ended.
+  // Call this when a pause of the controllers has ended.
   void Resume() { queue_.Resume(); }
 
  private:

@@ -20,7 +20,7 @@ class NativePolicies {
   NativePolicies(Environment& env, std::function<void()> changed);
 
   bool is_ready() const { return is_ready_; }
-  // Null: there are none.
+  // Returns null if no native policy asks for reports.
   const std::shared_ptr<const Catalog>& catalog() const { return catalog_; }
 
  private:

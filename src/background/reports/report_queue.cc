@@ -8,7 +8,7 @@
 namespace portcullis::background {
 namespace {
 
-// Whether a report was refused because its object is about to go with its namespace.
+// Returns true if a report was refused because its object's namespace is gone, or is being deleted.
 bool IsGoingWithNamespace(ClusterClient& client, const ObjectRef& object,
                           const base::Error& error) {
   if (IsTransient(error) || object.ns.empty()) return false;
@@ -41,7 +41,8 @@ void ReportQueue::Scan(const ObjectRef& object, const std::string& uid, std::uin
 
 void ReportQueue::Scan(const ObjectRef& object, Listed listed) {
   const std::string key = object.Key();
-  // One that is waiting for a delay or a retry would hold up the next page.
+  // The listed copy is not kept for an object that is already queued. That object may wait for a
+  // delay or a retry, and would hold up the next page.
   const bool is_queued = items_.contains(key);
   Scan(object, std::string(MetadataField(listed.object, "uid")), 0);
   if (!is_queued) listed_[key] = std::move(listed);
@@ -69,7 +70,8 @@ void ReportQueue::Observe(const ObjectRef& object, Observation observation) {
     return one.policy->Scans(one.type) || !IsReported(*one.policy, one.type, env_.tuning);
   });
   if (observation.findings.empty()) return;
-  // Each run of a rule offers a correction, so they must leave room for real results.
+  // Each run of a rule offers to correct an earlier error in the report. These corrections must
+  // leave room in the queue for real results.
   if (observation.only_corrects && (scanner_ == nullptr || findings_ >= kMaxFindings / 2 ||
                                     !scanner_->MayShowError(object.ns, observation.uid)))
     return;
@@ -90,7 +92,8 @@ void ReportQueue::Forget(const ObjectRef& object, const std::string& uid) {
   const auto item = items_.find(key);
   if (item == items_.end()) return;
   TakeListed(key);
-  // The others may be about a new object of that name, which the watch has not shown yet.
+  // Observations with another UID are kept. They may be about a new object of that name, which the
+  // watch has not shown yet.
   std::vector<Observation>& observations = item->second.observations;
   for (const Observation& one : observations) {
     if (one.uid == uid) findings_ -= one.results.size();
@@ -106,7 +109,7 @@ ReportQueue::Outcome ReportQueue::Write(const Item& item, const Listed& listed, 
   const base::Result<doc::Value> object = listed.page != nullptr && item.observations.empty()
                                               ? listed.object
                                               : client.Get(item.object.Path(), arena);
-  // Its CRD has been deleted.
+  // kNotFound means that the object's CRD has been deleted.
   if (!object.ok() && object.error().code == base::ErrorCode::kNotFound) return {};
   if (!object.ok()) return {object.error(), {}, {}, item.observations};
   Outcome out;

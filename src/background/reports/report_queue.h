@@ -19,15 +19,15 @@ namespace portcullis::background {
 
 class ReportQueue {
  public:
-  // What the leader's scanner knows.
+  // The queue's interface to the report scanner, which runs only on the leader.
   struct Scanner {
     virtual ~Scanner() = default;
     // False while policies are changing, so that a report is written once for all of them.
     virtual bool is_settled() const = 0;
     virtual std::vector<ViewPtr> views() const = 0;
-    // has_listed() has become false.
+    // Is called when has_listed() has become false, so that the next page can be read.
     virtual void OnPageTaken() = 0;
-    // ReportSync::Hints::digest for the object with this UID.
+    // Returns the value of ReportSync::Hints::digest for the object with this UID.
     virtual std::optional<std::uint64_t> DigestOf(const std::string& ns,
                                                   const std::string& uid) const = 0;
     // False if the report of that object is known to have no error.
@@ -42,7 +42,7 @@ class ReportQueue {
 
   explicit ReportQueue(Environment& env);
 
-  // Borrowed; null while this replica does not lead.
+  // `scanner` is borrowed. It is null while this replica does not lead.
   void SetScanner(Scanner* scanner) {
     scanner_ = scanner;
     written_.clear();
@@ -51,17 +51,19 @@ class ReportQueue {
   }
   void Resume() { queue_.Resume(); }
   void Scan(const ObjectRef& object, const std::string& uid, std::uint64_t delay);
-  // `listed` must be the current version: a later change leads to the other overload.
+  // `listed` must be the object's current version. For a later change, the other overload is
+  // called.
   void Scan(const ObjectRef& object, Listed listed);
   bool has_listed() const { return !listed_.empty(); }
   void Observe(const ObjectRef& object, Observation observation);
   // The object with this UID is gone, so the work that waits for it ends.
   void Forget(const ObjectRef& object, const std::string& uid);
-  // Whether a watch event shows what this has written last. Each write is expected once.
+  // Returns true if a watch event with this digest shows the queue's own last write of the report.
+  // It returns true only once for each write.
   bool Expects(const std::string& uid, std::uint64_t digest);
   bool IsWriting(const std::string& uid) const { return written_.contains(uid); }
   bool has_observations() const { return findings_ != 0; }
-  // Whether reports wait, and the latest writes have all failed.
+  // Returns true if reports are waiting, and the latest writes have all failed.
   bool is_failing() const { return size() != 0 && failures_ >= kRoutineFailures; }
   std::size_t size() const { return queue_.size(); }
 
@@ -92,10 +94,10 @@ class ReportQueue {
   Environment& env_;
   Scanner* scanner_ = nullptr;
   std::map<std::string, Item> items_;             // by ObjectRef::Key
-  std::map<std::string, Listed> listed_;          // the same
-  std::size_t findings_ = 0;                      // in all observations
+  std::map<std::string, Listed> listed_;          // by ObjectRef::Key
+  std::size_t findings_ = 0;                      // the number of results in all observations
   std::map<std::string, std::uint64_t> written_;  // by UID, until the watch shows it
-  unsigned failures_ = 0;                         // in a row
+  unsigned failures_ = 0;                         // consecutive failed writes
   Jobs jobs_;
   controllers::WorkQueue queue_;
 };

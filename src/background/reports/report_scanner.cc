@@ -9,13 +9,13 @@
 namespace portcullis::background {
 namespace {
 
-// Milliseconds. The replica that admitted an object writes its report first, if it has results of
-// its own.
+// These times are in milliseconds. A scan is delayed so that the replica that admitted an object
+// can write its own results to the report first.
 constexpr std::uint64_t kScanDelay = 750;
 constexpr std::uint64_t kPolicyQuiet = 1000;
 constexpr std::uint64_t kLongestUnsettled = 10'000;
 
-// The scopes whose digests differ.
+// Returns the scopes (a namespace, or "" for the cluster) whose hashes differ.
 std::set<std::string> ChangedScopes(const std::map<std::string, std::uint64_t>& before,
                                     const std::map<std::string, std::uint64_t>& after) {
   std::vector<std::pair<std::string, std::uint64_t>> differing;
@@ -25,7 +25,8 @@ std::set<std::string> ChangedScopes(const std::map<std::string, std::uint64_t>& 
   return out;
 }
 
-// A request about a Namespace counts as one in that namespace.
+// Returns true for the resource `namespaces`. A request about a Namespace counts as a request in
+// that namespace.
 bool IsNamespaces(const ApiResource& resource) {
   return resource.group.empty() && resource.plural == "namespaces";
 }
@@ -107,7 +108,8 @@ void ReportScanner::WatchReports() {
       if (const std::string name = report.resource->name();
           after != nullptr && admission_only_.contains(name) && !watched_.contains(name))
         Watch(report.resource, watched_[name]);
-      // Another replica has written it, or somebody has edited or deleted it.
+      // A change that the queue does not expect comes from another replica or a user, so the object
+      // is scanned again.
       const ObjectRef object{report.resource, key.first, report.name};
       if (!queue_.Expects(key.second, after != nullptr ? after->digest : 0) &&
           (after != nullptr || !IsKnownToBeGone(object)))
@@ -148,7 +150,7 @@ std::size_t ReportScanner::problems() const {
 void ReportScanner::Resync() {
   is_resync_due_ = true;
   Update();
-  // Otherwise it settles soon anyway.
+  // If the policies are still changing, Settle will run soon anyway.
   if (is_settled_) settle_.Start(0);
 }
 
@@ -199,7 +201,8 @@ void ReportScanner::Settle() {
   std::erase_if(watched_, [&](const auto& item) {
     const auto& [name, watched] = item;
     if (wanted.contains(name)) return *wanted[name] != *watched.resource;
-    // What its passes have not reached is left to RecheckUnwatched.
+    // The watch ends before its scans have finished, so RecheckUnwatched must check the remaining
+    // reports.
     if (!watched.wanted.empty() || watched.scope) settled_.clear();
     return true;
   });
@@ -219,7 +222,8 @@ void ReportScanner::Settle() {
   queue_.Resume();
 }
 
-// Results disappear with their policy, also where nothing is scanned.
+// Checks the reports of unwatched resources again, so that the results of a deleted policy
+// disappear there too.
 void ReportScanner::RecheckUnwatched(const std::set<std::string>& scopes) {
   for (const auto& reports : reports_) {
     for (const auto& [key, entry] : reports->entries()) {
@@ -340,7 +344,8 @@ void ReportScanner::Enqueue(const Watched& watched, const Scanned& one,
                             const std::shared_ptr<base::Arena>& page) {
   const std::string uid(MetadataField(one.listed, "uid"));
   if (one.digest == DigestOf(one.object.ns, uid) && !queue_.IsWriting(uid)) return;
-  // All pages show the cluster as it was at the first.
+  // All pages of a list show the cluster as it was at the first page. So the listed object is used
+  // only if the watch shows the same version.
   const auto seen = watched.objects->entries().find({one.object.ns, one.object.name});
   if (seen != watched.objects->entries().end() &&
       seen->second.version == MetadataField(one.listed, "resourceVersion"))

@@ -21,16 +21,17 @@ namespace portcullis::background {
 
 class ReportScanner final : private ReportQueue::Scanner {
  public:
-  // Both are borrowed.
+  // Both arguments are borrowed.
   ReportScanner(Environment& env, ReportQueue& queue);
   ~ReportScanner() override { queue_.SetScanner(nullptr); }
 
-  // Policies or resources may have changed, or an exception may have expired.
+  // Call this when policies or resources may have changed, or an exception may have expired.
   void Update();
   // Scans every resource again, unless a scan of all its objects is under way.
   void Resync();
   std::size_t queued() const { return passes_.size() + retries_.size() + (is_settled_ ? 0 : 1); }
-  // The resources that cannot be scanned now, and what else keeps reports from being written.
+  // Returns the number of resources that cannot be scanned now, plus other problems that keep
+  // reports from being written.
   std::size_t problems() const;
 
  private:
@@ -40,22 +41,24 @@ class ReportScanner final : private ReportQueue::Scanner {
   };
   struct Report {
     std::uint64_t digest = 0;
-    ResourcePtr resource;  // of its object; null: not served
+    ResourcePtr resource;  // The resource of the report's object, or null if it is not served.
     std::string name;
     ViolationCounts::Token violations;
     bool has_error = false;
     bool has_owner = true;
   };
-  // A scope is a namespace, or "" for the whole cluster. These digests cover the policies of each.
+  // Maps each scope to a hash of its policies. A scope is a namespace, or "" for the whole cluster.
   using Digests = std::map<std::string, std::uint64_t>;
   struct Watched {
     ResourcePtr resource;
-    Digests policies;  // that it was last scanned with
+    Digests policies;  // the policies of the last scan
     std::optional<kube::Informer<Object>> objects;
-    std::optional<std::string> scope;  // of the pass that is under way
-    std::string next_page;             // the same
-    std::set<std::string> wanted;      // the scopes of further passes
-    bool has_failed = false;           // the last page
+    // The namespace that is being scanned, or "" for all. It is nullopt while no scan is running.
+    std::optional<std::string> scope;
+    std::string next_page;  // the continue token of that scan
+    // The namespaces that are still to be scanned. "" stands for all.
+    std::set<std::string> wanted;
+    bool has_failed = false;  // reading the last page failed
   };
   struct Scanned {
     ObjectRef object;
@@ -87,7 +90,7 @@ class ReportScanner final : private ReportQueue::Scanner {
   }
   void ResumePasses();
   void ScanPage(bool is_retry, const std::string& name, const controllers::WorkQueue::Done& done);
-  // Blocks.
+  // Lists and evaluates one page of objects. It blocks, so call it from a job.
   static Page ReadPage(Environment& env, const std::vector<ViewPtr>& views,
                        const ResourcePtr& resource, const std::string& scope,
                        const std::string& token);
@@ -99,12 +102,12 @@ class ReportScanner final : private ReportQueue::Scanner {
   NativePolicies native_;
   std::array<std::optional<kube::Informer<Report>>, 2> reports_;  // cluster-scoped, namespaced
   std::map<std::string, Watched> watched_;                        // by ApiResource::name
-  // Resources with checks that are not scanned. They are watched once an object has a report, so
-  // that a result goes when its object leaves the scope of the rule.
+  // The resources that policies check only at admission. Such a resource is watched once one of its
+  // objects has a report, so that a result is removed when the rule no longer matches the object.
   std::set<std::string> admission_only_;
   std::shared_ptr<const ApiResources> resources_;
-  std::uint64_t digest_ = 0;  // of all reported policies
-  Digests settled_;           // the same by scope, as of the last Settle()
+  std::uint64_t digest_ = 0;  // a hash of all reported policies
+  Digests settled_;           // the policies' hashes at the last Settle()
   bool is_resync_due_ = false;
   bool is_settled_ = false;
   std::uint64_t unsettled_since_ = 0;

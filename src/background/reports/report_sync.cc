@@ -21,7 +21,8 @@ auto ResultKey(const Value& result) {
   return std::tuple(result.StringAt("policy"), result.StringAt("rule"), result.StringAt("source"));
 }
 
-// The results of a CEL policy have other rule names for exceptions and errors.
+// Returns true if `observed` replaces `result`. Rule names are compared only if `is_of_rule` is
+// set, because a CEL policy uses other rule names for exceptions and errors.
 bool Replaces(const Value& observed, bool is_of_rule, const Value& result) {
   const auto is_same = [&](std::string_view field) {
     return result.StringAt(field) == observed.StringAt(field);
@@ -93,7 +94,8 @@ base::Result<void> DeleteIfOrphaned(const Writer& writer, const ObjectRef& repor
   const std::shared_ptr<const ApiResources> served = writer.client.resources();
   const ObjectRef subject{served->FindKind(scope.StringAt("apiVersion"), scope.StringAt("kind")),
                           report.ns, std::string(scope.StringAt("name"))};
-  // Discovery lacks a kind while its server is down, so that proves nothing.
+  // Discovery lacks a kind while its aggregated API server is down, so an unknown kind does not
+  // prove that the object is gone.
   if (subject.resource == nullptr || !subject.is_valid()) return {};
   PC_ASSIGN(const Value object, writer.client.Get(subject.Path(), arena));
   if (MetadataField(object, "uid") != scope.StringAt("uid")) return writer.Delete(report, stored);
@@ -220,12 +222,13 @@ base::Result<std::vector<Finding>> ReportSync::Sync(const ApiResource& resource,
   }
   if (!hints.only_observations) PC_TRY(DropOutOfScope(resource, object, results));
   if (ResultsDigest(results) == ResultsDigest(old)) return news;
-  // Another replica may rightly have changed the report while the object was different.
+  // The hash includes the object's resourceVersion, because another replica may rightly have
+  // changed the report while the object was different.
   const std::uint64_t content =
       ResultsDigest(results) + HashOf(FieldAt(object, {"metadata", "resourceVersion"}));
   const controllers::IntendedWrite write{controllers::WriteType::kReport, ref.Describe(), content,
                                          std::string(MetadataField(stored, "resourceVersion"))};
-  // A later change or scan tries again.
+  // If another writer keeps undoing this update, it is left to a later change or scan.
   if (!stored.is_null() && writer_.BacksOff(write, stored)) return std::vector<Finding>();
 
   const Value now =

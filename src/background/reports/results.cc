@@ -21,7 +21,7 @@ Subject Subject::Of(const Value& object) {
 
 Subject Subject::Of(const PolicyEntry& policy) {
   const policy::PolicyInfo& info = *policy.info;
-  // The versions that Kyverno's events name.
+  // These are the API versions that Kyverno's events name.
   const std::string version = info.type->has_rules ? "kyverno.io/v1"
                               : info.type->family == policy::Family::kKyvernoCel
                                   ? "policies.kyverno.io/v1beta1"
@@ -79,7 +79,7 @@ Value Finding::ToValue(base::Arena& arena) const {
   const policy::PolicyInfo& info = *policy->info;
   doc::MapBuilder pairs;
   for (const auto& [key, value] : properties) pairs.Set(key, Value::String(value));
-  // The CRD rejects a report with any other.
+  // The CRD rejects a report with any other severity.
   constexpr std::string_view kSeverities[] = {"critical", "high", "medium", "low", "info"};
   const std::string_view severity =
       std::ranges::count(kSeverities, info.severity) != 0 ? info.severity : std::string_view();
@@ -217,7 +217,8 @@ base::Result<bool> IsInScope(Evaluator& evaluator, const PolicyEntry& policy, co
   options.part = engine::Part::kValidation;
   options.reconciling = &kMatchOnly;
   options.only = [&](const policy::PolicyInfo& info) { return &info == policy.info; };
-  // A condition about the request may have held then, although it does not for the stored object.
+  // A condition on the user or the old object may have held at admission, although it does not hold
+  // for the stored object.
   const bool skip_counts = result.StringAt("result") == "skip" || policy.info->reads.requester ||
                            policy.info->reads.old_object;
   const auto is_match = [&](const policy::ResultRow& row) {

@@ -31,44 +31,48 @@ struct Subject {
 
 // One entry of a report's `results`, without Secret values.
 struct Finding {
-  const PolicyEntry* policy = nullptr;  // of a catalog that must outlive this
+  // The policy belongs to a catalog, which must outlive this finding.
+  const PolicyEntry* policy = nullptr;
   RuleType type = RuleType::kValidate;
   std::string rule;
   policy::Outcome outcome = policy::Outcome::kPass;
   std::string message;
   std::map<std::string, std::string> properties;
   std::vector<std::string> exceptions;  // "namespace/name"
-  // The mutation works, but the object lacks it. That fails in a report, and passes in metrics.
+  // True if the mutation succeeds, but the stored object lacks its change. Reports count that as a
+  // failure, and metrics as a pass.
   bool is_unapplied = false;
-  // At admission: if this result is a violation or an error, it denies the request.
+  // True if a violation or an error in this result denies the admission request.
   bool is_enforced = false;
 
   static Finding Of(const PolicyEntry& policy, const policy::ResultRow& row,
                     const input::SecretMask& secrets);
-  // Without a timestamp. It borrows from this.
+  // Returns the entry for a report, without a timestamp. The value borrows from this finding.
   doc::Value ToValue(base::Arena& arena) const;
 };
 
-// Whether the flags let reports have such results.
+// These two functions return true if the flags allow reports to have results of this rule type, or
+// with this outcome.
 bool IsReported(const PolicyEntry& policy, RuleType type, const controllers::Tuning& tuning);
 bool IsStored(std::string_view outcome, const controllers::Tuning& tuning);
-// Whether background scans evaluate the policy.
+// Returns true if background scans evaluate the policy.
 bool IsScanned(const PolicyEntry& policy, const controllers::Tuning& tuning);
 
-// Appends what a background scan finds for a stored object. Blocks.
+// Appends to `out` what a background scan finds for a stored object. It blocks on lookups.
 base::Result<void> ScanObject(Evaluator& evaluator, const controllers::Tuning& tuning,
                               const ApiResource& resource, const doc::Value& object,
                               std::vector<Finding>& out);
 
-// Whether reports have results of the policy's validations or image rules that no scan replaces.
+// Returns true if the policy has validations or image rules that are reported at admission, but
+// never scanned.
 bool HasAdmissionOnlyChecks(const PolicyEntry& policy, const controllers::Tuning& tuning);
-// Whether the rule behind such a result still matches the stored object. Only matching is
-// evaluated, and never the rule itself. Blocks.
+// Returns true if the rule that produced `result` still matches the stored object. Only the
+// matching is evaluated, and never the rule itself. It blocks on lookups.
 base::Result<bool> IsInScope(Evaluator& evaluator, const PolicyEntry& policy,
                              const doc::Value& result, const ApiResource& resource,
                              const doc::Value& object);
 
-// Equal for equal entries of `results`, whatever their timestamps and order.
+// Returns a hash of the results that ignores their timestamps and their order.
 std::uint64_t ResultsDigest(std::span<const doc::Value> results);
 
 }  // namespace portcullis::background

@@ -15,7 +15,8 @@ using doc::Value;
 
 namespace {
 
-// The status 422 does not tell, because admission policies deny with it too.
+// Returns true if the API server has rejected a write as too large. The status 422 alone does not
+// show that, because admission policies deny with it too.
 bool IsTooLarge(const kube::ApiAnswer& answer) {
   const auto is_size = [](const Value& cause) {
     return cause.StringAt("reason") == "FieldValueTooLong";

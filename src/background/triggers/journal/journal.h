@@ -74,7 +74,7 @@ class JournalWriter {
   // Sets the entry to `packed`, a result of PackEntry, or removes it if `packed` is empty. `done`
   // runs later, never during this call. The caller must retry a failed write.
   void Set(std::size_t shard, const std::string& key, std::string packed, Done done);
-  // Whether the API server has rejected the last write for its size.
+  // Returns true if the API server has rejected the shard's last write as too large.
   bool IsFull(std::size_t shard) const { return shards_[shard].is_full; }
 
  private:

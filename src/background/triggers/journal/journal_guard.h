@@ -37,7 +37,7 @@ class JournalGuard {
   // Returns the entries whose keys start with `prefix`, as the watch has last shown them. It leaves
   // out those that this replica has removed since.
   Entries EntriesOf(std::size_t shard, const std::string& prefix) const;
-  // Whether the watch has shown the entries of this Secret, or that it does not exist.
+  // Returns true once the watch has shown the entries of this Secret, or that it does not exist.
   bool HasRead(std::size_t shard) const { return shards_[shard].is_synced(); }
 
  private:

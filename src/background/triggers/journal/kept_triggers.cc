@@ -14,7 +14,8 @@ namespace {
 
 using doc::Value;
 
-// Each key is stored twice, because managedFields repeat it.
+// Returns how many bytes an entry takes in its Secret. The key counts twice, because managedFields
+// repeat it.
 std::size_t RoomFor(const std::string& packed) {
   constexpr std::size_t kKeys = 80;
   return packed.empty() ? 0 : packed.size() / 4 * 3 + kKeys;

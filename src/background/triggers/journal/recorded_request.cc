@@ -19,7 +19,8 @@ namespace {
 using doc::Value;
 using match::Operation;
 
-// The object as an update has left it, if that was stored. `stored` is a later version.
+// Returns the version of the object that followed the update's old object, from the watch history.
+// If the history lacks it, returns `stored`, a later version.
 base::Result<Value> AfterUpdate(ClusterClient& client, const match::AdmissionRequest& request,
                                 const ObjectRef& ref, const Value& stored, base::Arena& arena) {
   const auto history =
@@ -29,7 +30,8 @@ base::Result<Value> AfterUpdate(ClusterClient& client, const match::AdmissionReq
   return history.ok() && !history->empty() ? MapAt(history->front(), "object") : stored;
 }
 
-// Whether the update changes `replicas`, but `after` has its number from a write to /scale.
+// Returns true if the update changes `replicas`, but the number in `after` comes from a write to
+// /scale.
 bool IsScaledInstead(const match::AdmissionRequest& update, const Value& after) {
   const auto is_of_scaling = [](const Value& entry) {
     return entry.StringAt("subresource") == "scale" &&
@@ -40,7 +42,7 @@ bool IsScaledInstead(const match::AdmissionRequest& update, const Value& after) 
          std::ranges::any_of(doc::Items(MapAt(after, "metadata"), "managedFields"), is_of_scaling);
 }
 
-// Whether it has more than the three fields that WithoutContent leaves.
+// Returns true if the object has more than the three fields that WithoutContent leaves.
 bool HasContent(const Value& object) { return object.is_map() && object.size() > 3; }
 
 base::Result<Fate> FateOfUpdate(ClusterClient& client, const match::AdmissionRequest& request,
@@ -70,7 +72,7 @@ base::Result<Fate> FateOfUpdate(ClusterClient& client, const match::AdmissionReq
     return fate(scale);
   }
   if (doc::DataEqual(part(stored), to) && !IsScaledInstead(request, stored)) return fate(stored);
-  // It may have changed again.
+  // The object may have changed again, so look at the version right after the update.
   PC_ASSIGN(const Value after, AfterUpdate(client, request, ref, {}, arena));
   if (after.is_null()) return fate(stored);
   return IsScaledInstead(request, after) ? Fate::kRejected : fate(after);
@@ -82,7 +84,7 @@ Value WithoutManagedFields(const Value& object, base::Arena& arena) {
              : WithMetadata(object, "managedFields", {}, arena);
 }
 
-// What identifies an old version, and what rules select it by.
+// Returns only the type and metadata, which identify an old version and by which rules select it.
 Value WithoutContent(const Value& object, base::Arena& arena) {
   return MapWithoutUnset(arena, {{"apiVersion", object.StringAt("apiVersion")},
                                  {"kind", object.StringAt("kind")},
@@ -94,7 +96,8 @@ JournalEntry WholeEntryFor(const match::AdmissionRequest& request,
   base::Arena arena;
   const Value after = request.object;
   const Value before = WithoutManagedFields(request.old_object, arena);
-  // Beyond this distance, gzip does not notice that the two are nearly the same.
+  // For objects larger than this, gzip does not notice that the old and the new version are nearly
+  // the same, so the old one is stored as a patch.
   constexpr std::size_t kGzipWindow = 30'000;
   const Value undo =
       after.is_map() && before.is_map() && json::ToString(before).size() > kGzipWindow
@@ -294,7 +297,7 @@ bool StartsBetween(const match::AdmissionRequest& other, const match::AdmissionR
   if (request.operation != Operation::kUpdate || other.kind != request.kind ||
       MetadataField(seen, "uid") != MetadataField(request.old_object, "uid"))
     return false;
-  // EntryFor may have left its content out.
+  // EntryFor may have left out the content of the other request's old object.
   if (!HasContent(seen) && (HasContent(other.object) || HasContent(request.object))) return false;
   const std::string_view version = MetadataField(seen, "resourceVersion");
   return kube::IsOlder(MetadataField(request.old_object, "resourceVersion"), version) &&
@@ -328,7 +331,8 @@ base::Result<Fate> FateOf(ClusterClient& client, const PolicyView& view,
   if (request.sub_resource == "eviction")
     return once(stored.is_null() || IsTerminating(stored) ||
                 CreationOf(stored).seconds >= admitted);
-  // Such a request leaves no trace, so only our own denial can be known.
+  // Any other request leaves no trace in the cluster, so only a denial by our own policies can be
+  // known.
   return FateByOwnPolicies(client, view, request);
 }
 

@@ -74,7 +74,7 @@ void RequestRecorder::Record(JournalEntry entry, bool may_hold,
     if (may_hold) Lose(entry.summary, "the request is too large for the journal");
     return done(false);
   }
-  // It must not overtake an earlier request for the same object.
+  // The entry must not overtake an earlier request for the same object that waits in memory.
   if (may_hold && !backlogs_[entry.shard].entries.empty()) return done(Hold(std::move(entry)));
   journal_.Set(entry.shard, entry.key, entry.packed, [this, entry, may_hold, done](bool is_stored) {
     done(is_stored || (may_hold && Hold(entry)));
@@ -137,7 +137,8 @@ void RequestRecorder::OnRetried(Backlog& backlog, const std::string& key, bool i
     backlog.bytes -= entry->packed.size();
     backlog.entries.erase(entry);
   } else if (entry->packed.size() > JournalWriter::kMaxBatchBytes) {
-    // It needs a nearly empty journal, and the others need not wait for that.
+    // A large entry needs a nearly empty journal, so it moves to the back and does not block the
+    // others.
     std::rotate(entry, entry + 1, backlog.entries.end());
   }
   if (--backlog.writing != 0) return;

@@ -11,7 +11,8 @@ namespace {
 
 constexpr std::size_t kMaxReadsOfResource = 32;
 constexpr std::uint64_t kReadRetryPause = 250;  // milliseconds
-// When a node of the control plane vanishes, the idle connections to it swallow every call.
+// A read is repeated after this time without an answer. When a control plane node vanishes, calls
+// on the idle connections to it never get one.
 constexpr std::uint64_t kLongestSilence = 2000;  // milliseconds
 
 // Returns whether one of the rules spells out the request's version, as opposed to a wildcard. Only
@@ -143,12 +144,13 @@ void ReviewScreen::OnRead(Place one, kube::ApiClient::CallId& call, const kube::
   if (IsMissing(answer)) return Compare(*Take(one), *resource, {});
   if (answer.ok() && doc::Member(answer.object, "metadata") != nullptr)
     return Compare(*Take(one), *resource, answer.object);
-  // No caller can take a permission away, and every installation may read Namespaces.
+  // If RBAC forbids the read, the review is recorded unchecked, since a forger cannot cause that
+  // error. Namespaces are the exception, because every installation may read them.
   if (answer.status == 403 && resource->name() != "namespaces") return Record(*Take(one));
   one->problem = ErrorOf("read " + one->object.Describe(), answer).message;
   one->retry_at = uv_now(env_.loop()) + std::max(kReadRetryPause, answer.retry_after);
   if (!answer.is_absent()) return;
-  // Its version may no longer be served.
+  // The resource's API version may no longer be served, so look the resource up again.
   EndCalls(*one);
   one->object = {};
   callbacks_.discover();
@@ -222,7 +224,8 @@ void ReviewScreen::Drop(const ReviewToRecord& review, DropReason reason) {
   Answer(*review.receipt, Recording::kStored);
 }
 
-// A failed read is never believed, because a caller can cause it with load.
+// A review whose object could not be read is never trusted, because a client can make reads fail by
+// causing load.
 void ReviewScreen::GiveUp(const ReviewToRecord& review, const std::string& problem) {
   if (review.otherwise == Unrecorded::kRejected && !review.receipt->is_optional) {
     review.receipt->unread = problem;

@@ -25,14 +25,14 @@ namespace portcullis::background {
 
 // A review that some rules want to have recorded.
 struct ReviewToRecord {
-  // It owns `rules`.
+  // The catalog keeps `rules` alive.
   std::shared_ptr<const Catalog> catalog;
   std::vector<const TriggerRule*> rules;
   base::Arena arena;
   // The request as the journal stores it. Its values live in `arena`.
   match::AdmissionRequest request;
   Unrecorded otherwise = Unrecorded::kRejected;
-  // When a read that keeps failing is given up.
+  // After this time, the webhook stops trying to read the object.
   std::chrono::steady_clock::time_point deadline;
   std::shared_ptr<Receipt> receipt;
 };
@@ -57,7 +57,7 @@ class ReviewScreen {
   void Add(std::shared_ptr<ReviewToRecord> review);
   // Returns how many reviews wait for their read.
   std::size_t size() const { return waiting_.size(); }
-  // Gives those reviews up. Call it at shutdown.
+  // Gives up the reviews that still wait for their read. Call it at shutdown.
   void Abandon();
 
  private:
@@ -66,7 +66,7 @@ class ReviewScreen {
     // Its resource is null until discovery has it.
     ObjectRef object = {};
     kube::ApiClient::CallId call = 0;
-    // The read that repeats a silent one on a new connection.
+    // A second read on a new connection, which starts if the first gets no answer.
     kube::ApiClient::CallId repeated_call = 0;
     // When the next read is due, and when the review is given up, in milliseconds of the loop's
     // clock. While `call` is under way, the next read is its repetition.

@@ -24,7 +24,8 @@ std::size_t ShardOfEntry(const std::string& key) {
   return ShardOf(kOriginShards, webhooks::ShortDigest(key, 1), key.starts_with('n'));
 }
 
-// Earlier releases write `{}` and ignore the members, so that means "compare first".
+// Encodes the marks about held updates. Earlier releases write `{}` and ignore the members, so `{}`
+// means that the objects must first be compared with the rule.
 std::string EncodeBehind(const SyncMarks& marks) {
   base::Arena arena;
   doc::ListBuilder edited;
@@ -42,7 +43,7 @@ std::string EncodeBehind(const SyncMarks& marks) {
 }  // namespace
 
 std::string JournalKeyOf(const Owner& owner, JournalPart part) {
-  // Earlier releases delete every other key.
+  // The part is hashed into the key, because earlier releases delete every key of another form.
   constexpr std::array kSuffixes = {"", "\noffer", "\nowed", "\nbehind", "\ndetached"};
   const bool is_cluster_wide = owner.rule.find("//") == owner.rule.find('/');
   return (is_cluster_wide ? "c" : "n") +

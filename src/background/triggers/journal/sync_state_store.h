@@ -70,7 +70,7 @@ class SyncStateStore {
   std::shared_ptr<const std::set<std::string>> AppliedObjects();
 
   bool HasUnsavedMarks(const std::string& rule) const;
-  // Whether a write of one of the owner's marks is under way.
+  // Returns true while a write of one of the owner's marks is under way.
   bool IsSavingMarks(const Owner& owner) const;
   // Call it repeatedly while the leader shuts down. It retries failed writes at once, up to three
   // times, and returns true when no write is under way.

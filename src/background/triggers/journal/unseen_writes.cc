@@ -5,7 +5,8 @@
 namespace portcullis::background {
 
 void UnseenWrites::Begin(std::size_t shard, const std::string& key, const std::string& packed) {
-  // More keys than a Secret holds. Without a working watch, removals would pile up for ever.
+  // This limit is more keys than a Secret can hold. Without it, removals would pile up for ever
+  // while the watch fails.
   constexpr std::size_t kMostKeys = 20'000;
   if (shards_[shard].size() >= kMostKeys) shards_[shard].clear();
   shards_[shard][key].pending.emplace(packed);

@@ -64,7 +64,8 @@ void BacklogPublisher::Publish(const Backlog& backlog, bool is_complete) {
         known->second.policy_uid != status.policy_uid)
       queue_.Add(id);
   }
-  // A policy can lose its last such rule.
+  // If a policy has lost its last generate or mutate-existing rule, its old failure must still be
+  // cleared.
   for (auto& [id, status] : old) {
     if (statuses_.contains(id) || status.wanted.empty()) continue;
     statuses_[id] = status;

@@ -40,7 +40,8 @@ class BacklogPublisher {
 
   Environment& env_;
   JournalWriter journal_;
-  // It is nullopt after a failed write, which the API server may have carried out all the same.
+  // The backlog that the journal has now. It is nullopt after a failed write, which the API server
+  // may have carried out all the same.
   std::optional<std::string> stored_;
   bool is_storing_ = false;
   // The key is a rule ID without the rule's name, such as "ClusterPolicy//defaults/".

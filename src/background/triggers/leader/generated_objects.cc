@@ -21,7 +21,7 @@ base::Result<std::vector<ResourcePtr>> ResourcesWithDownstreams(ClusterClient& c
                       is_found = true;
                       return false;
                     });
-    // A watch goes on trying.
+    // A resource that cannot be listed is watched too, because the watch keeps retrying.
     if (is_found || !listed.ok()) out.push_back(resource);
   }
   return out;
@@ -280,7 +280,8 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
       const Downstream* former =
           seen == nullptr ? nullptr : states_.Of(seen->owner).Find(object.uid);
       if (former != nullptr) known->synced = former->synced;
-      // Or another trigger has it by now, and the first list came before the end of this run.
+      // Another trigger may have taken the object by now, if the watch's first list came before the
+      // end of this run.
       if (former != nullptr && seen->owner.rule == owner.rule)
         callbacks_.notify(owner, kResync, nullptr);
     }
@@ -299,7 +300,8 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   for (Downstream& known : state.objects) {
     if (outcome.maybe_updated.contains(known.uid)) {
       known.synced.ForgetValues();
-      Pair(owner, {known});  // the run has seen both, even if the answer to its write was lost
+      // The run has seen the object and its trigger, even if the response to its write was lost.
+      Pair(owner, {known});
     }
     if (outcome.dropped.contains(known.uid)) known.is_dropped = true;
     if (outcome.kept.contains(known.uid)) known.is_kept = true;
@@ -318,7 +320,7 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   for (const ObjectRef& object : outcome.contested) {
     contenders_[object.Key()].insert(owner);
     state.contested.insert(object.Key());
-    // It may have been deleted since it was read.
+    // The contested object may have been deleted since the rule read it.
     if (!before.contains(object.Key()) && Find(object) == nullptr)
       callbacks_.notify(owner, kResync, nullptr);
   }
@@ -390,7 +392,7 @@ std::map<std::string, Pairing> GeneratedObjects::UnlistedOf(const std::string& r
 const Pairing* GeneratedObjects::StoredPairingOf(const ObjectRef& ref, const Seen& seen) const {
   const std::string resource = ref.resource->name();
   const auto record = records_.find(seen.owner.rule);
-  // The checkpoint speaks only of what was there before this leader.
+  // The checkpoint describes only the objects that existed before this leader began.
   if (record == records_.end() || downstreams_.at(resource).informer->is_synced()) return nullptr;
   const auto pairing = record->second.paired.find(resource);
   const bool is_covered = pairing != record->second.paired.end() &&
@@ -432,8 +434,9 @@ void GeneratedObjects::OnDownstream(const ObjectRef& ref, const Seen* before, co
 void GeneratedObjects::OnWritten(const ObjectRef& ref, const Seen& after) {
   const std::optional<bool> is_own = env_.own_writes.Contains(ref.Key(), after.created.version);
   if (is_own == true) return;
-  // During a cut-over Kyverno still synchronizes. That is no edit, so its random values stay. An
-  // edit that only removes fields looks the same here, but changes the layout.
+  // During a migration, Kyverno still synchronizes objects. Its writes do not count as edits, so
+  // its random values stay. An edit that only removes fields looks the same here, but changes the
+  // FieldLayout.
   const bool is_by_kyverno = env_.paused && after.is_by_controller;
   if (Downstream* known = states_.Edit(after.owner).Find(after.uid);
       known != nullptr && is_by_kyverno)
@@ -449,7 +452,8 @@ void GeneratedObjects::CheckUnanswered() {
   for (const auto& [ref, seen] : std::exchange(unanswered_, {})) {
     const std::optional<bool> is_own = env_.own_writes.Contains(ref.Key(), seen.created.version);
     if (!is_own.has_value()) unanswered_.emplace_back(ref, seen);
-    // It may still be our write, if the answer was lost.
+    // The change may still be our own write whose response was lost, so it does not count as an
+    // edit.
     if (is_own == false) callbacks_.notify(seen.owner, kResync, nullptr);
   }
   if (!unanswered_.empty()) answers_.StartWithin(kUntilAnswered);
@@ -518,7 +522,8 @@ void GeneratedObjects::Retain(const std::function<bool(const Owner&)>& keep) {
     std::erase_if(sources.dependents, [](const auto& item) { return item.second.empty(); });
   }
   std::erase_if(sources_, [](const auto& item) { return item.second.dependents.empty(); });
-  // Their CRD is gone, or the permission was removed after the last object.
+  // Stop the empty watches whose CRD is gone, or whose permission was removed after the last
+  // object.
   std::erase_if(downstreams_, [](const auto& item) {
     const kube::Informer<Seen>& informer = *item.second.informer;
     return informer.entries().empty() &&

@@ -16,14 +16,15 @@ void HeldObjects::End(const Key& key) {
 }
 
 void HeldObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
-  // The watch shows an update before its request has left the journal, and that ends the hold.
+  // A held deletion is announced only after this many milliseconds. The watch shows a trigger's
+  // update before the leader gets its recorded request, which may end the hold.
   constexpr std::uint64_t kUntilRecorded = 1000;
   if (owners_.empty() && outcome.held.empty()) return;
   std::set<std::string> settled;
   for (const auto& [key, hold] : states_.Of(owner).holds) {
     if (outcome.has_decided_all || outcome.applied.contains(hold.object.uid)) settled.insert(key);
   }
-  // Another trigger of the rule may have held it.
+  // A write ends the object's hold, even if another trigger of the rule has held the object.
   if (outcome.has_written) {
     for (const Downstream& object : outcome.objects) settled.insert(object.ref.Key());
   }
@@ -58,7 +59,8 @@ void HeldObjects::Retain(const std::function<bool(const Owner&, const Downstream
 }
 
 void HeldObjects::StoreTarget(const Downstream& target, RuleRecord& record) {
-  constexpr std::size_t kMaxStored = 5000;  // of all rules; the checkpoint must fit into a Secret
+  // The limit is for all rules together, because the checkpoint must fit into a Secret.
+  constexpr std::size_t kMaxStored = 5000;
   if (record.held_targets.contains(target.uid)) return;
   std::size_t count = 0;
   for (const auto& item : records_) count += item.second.held_targets.size();

@@ -41,7 +41,8 @@ void ReportOutcome(EventRecorder& events, ReportQueue& reports, const ReportedRu
   const auto is_plain_skip = [](const Finding& finding) {
     return finding.outcome == policy::Outcome::kSkip && finding.exceptions.empty();
   };
-  // A mutation that finds its own work done does not take its result back.
+  // A mutation that is skipped because its change is already there must not replace its earlier
+  // result.
   const bool is_news =
       (!run.task.request.empty() || (run.task.causes & (kCreated | kUpdated)) != 0) &&
       (rule.generates || !std::ranges::all_of(outcome.findings, is_plain_skip));

@@ -43,7 +43,7 @@ void PausedPairing::Check() {
   if (candidates.empty()) return timer_.Start(kPairingPeriod);
   jobs_.Run(
       [all = std::move(candidates)](Environment& env) mutable {
-        // The watch of triggers may lag, so it proves nothing.
+        // The trigger is read from the API server, because the watch of triggers may lag.
         for (Candidate& one : all) {
           base::Arena arena;
           const base::Result<doc::Value> live = env.client.Get(one.trigger.Path(), arena);

@@ -48,7 +48,8 @@ void RemovedRules::OnUnloaded(const std::string& id) {
 
 void RemovedRules::OnLoaded(const std::string& id) {
   if (records_.contains(id) && records_.at(id).has_ended) {
-    // A new leader needs the layouts to find out what was applied while the rule was gone.
+    // Keep `paired`: a new leader needs its field layouts to find the manifests that users applied
+    // while the rule was gone.
     RuleRecord fresh;
     fresh.paired = std::move(records_.at(id).paired);
     records_.at(id) = std::move(fresh);
@@ -146,7 +147,7 @@ void RemovedRules::Reconcile(const std::string& id, const Done& done) {
     record.is_removed = true;
     record.deletes = false;
   }
-  // The history of the policy expires, so this does not wait for anything.
+  // The removal is confirmed at once, because the API server's watch history of the policy expires.
   if (!record.is_removed) return Confirm(id, record, done);
   if (record.deletes && !generated_.is_synced()) return done({true});
   if (!removal.since) BeginGracePeriod(id, record, removal);
@@ -178,11 +179,13 @@ void RemovedRules::Reconcile(const std::string& id, const Done& done) {
   const bool may_revoke = twin != nullptr && twin->synchronizes && !twin->MatchesEvents() &&
                           twin->with_trigger == Deletes::kAlways &&
                           std::ranges::any_of(RemnantsOf(id), is_rbac);
-  // The twin could not take over what it cannot evaluate again, such as the downstreams of DELETE
-  // requests.
+  // A twin is a loaded rule with the same content. The objects are kept, because the twin could not
+  // take over those that it cannot evaluate again, such as objects generated for DELETE requests.
   if (twin != nullptr && record.deletes && !may_revoke) {
     record.deletes = false;
-    record.lists_objects = !twin->MatchesEvents();  // those are meant to outlive their triggers
+    // Objects generated for a DELETE or a subresource are meant to outlive their triggers, so they
+    // are not listed.
+    record.lists_objects = !twin->MatchesEvents();
   }
   if (record.deletes) return Delete(id, record, waits, done);
   End(id, /*is_gone=*/true);
@@ -280,7 +283,8 @@ bool RemovedRules::CannotTell(const TriggerRule& successor, const Owner& owner,
   const TriggerState& state = states_.Of(owner);
   if (state.excepted_successors.contains(successor.id))
     return MatchName(successor.name_patterns, object.ref.name) != NameMatch::kNo;
-  // Without the request, no rule can be asked about it, and none could generate it again.
+  // Without the stored request, no rule can be evaluated for the object, and none could generate it
+  // again.
   if (state.request.empty() && records_.at(owner.rule).is_recorded &&
       IsNewer(successor, owner.rule))
     return true;
@@ -292,8 +296,9 @@ bool RemovedRules::WasOnlyKept(const TriggerRule& successor, const Owner& owner,
   const std::vector<Downstream>& taken = states_.Of({successor.id, owner.trigger_uid}).objects;
   if (taken.empty() || !records_.contains(successor.id)) return false;
   if (object.left_because && states_.Of(owner).successor == successor.id) return true;
-  // A new leader has seen neither. But if both rules generate one object under the same template
-  // for its name, and the successor has taken that object, then all others were only kept.
+  // A new leader knows neither `left_because` nor `successor`. But suppose that both rules generate
+  // one object under the same name template, and the successor has taken that object. Then the
+  // removed rule had only kept all the others.
   return successor.has_one_target &&
          successor.target_digest == records_.at(owner.rule).target_digest &&
          std::ranges::any_of(taken, [&](const Downstream& one) {
@@ -335,7 +340,7 @@ void RemovedRules::ForgetEnded() {
   for (const auto& [id, record] : records_) {
     if (record.has_ended && LeftoversOf(id, record).empty()) unused.emplace(record.since, id);
   }
-  // A backup may bring their objects back.
+  // Some ended rules without objects are remembered, because a backup may bring their objects back.
   constexpr std::size_t kMaxUnused = 100;
   for (; unused.size() > kMaxUnused; unused.erase(unused.begin()))
     records_.erase(unused.begin()->second);
@@ -411,7 +416,8 @@ std::size_t RemovedRules::busy() const {
       std::ranges::count_if(removals_, [](const auto& item) { return item.second->is_busy; }));
 }
 
-// Without a permission, the objects themselves may not be known.
+// Lists the failure for the rule as a whole, because without a permission its objects may not be
+// known.
 void RemovedRules::ListFailure(const std::string& id, const Removal& removal, Backlog& out) const {
   const RuleRecord& record = records_.at(id);
   const Waits unlisted = removal.since && record.deletes ? generated_.ProblemsOf(record) : Waits();

@@ -75,7 +75,7 @@ class RemovedRules {
   // it about once a minute.
   void ForgetEnded();
 
-  // Whether the rule's removal has begun and is still unfinished.
+  // Returns true if the rule's removal has begun and is still unfinished.
   bool IsUnderWay(const std::string& id) const { return removals_.contains(id); }
   // Returns the removed rules that are in their grace period. The pointer is never null.
   const std::shared_ptr<const RemovedRuleSet>& confirmed() const { return confirmed_; }
@@ -83,7 +83,7 @@ class RemovedRules {
   // must wait. For nine tenths of the grace period, these are all objects of a cluster-wide rule.
   // After that, an object stays reserved only while a cluster-wide successor may still want it.
   const ReservedObjects& reserved() const { return reserved_; }
-  // How many removed rules have work to do now, as opposed to waiting for a timer.
+  // Returns how many removed rules have work to do now, as opposed to waiting for a timer.
   std::size_t busy() const;
   void List(Backlog& out) const;
 
@@ -118,13 +118,14 @@ class RemovedRules {
               const Done& done);
   // Reduces the rule's reserved objects to those that a cluster-wide successor may still want.
   void NarrowReservation(const std::string& id, bool is_overdue);
-  // Whether `rule` began to match objects later than the removed rule `id` did.
+  // Returns true if `rule` began to match objects later than the removed rule `id` did.
   bool IsNewer(const TriggerRule& rule, const std::string& id) const;
-  // Whether `successor` may want the object, but cannot be evaluated for its trigger. That happens
-  // if it lacks the request, or if a PolicyException covers the trigger.
+  // Returns true if `successor` may want the object, but cannot be evaluated for its trigger. That
+  // happens if it lacks the request, or if a PolicyException covers the trigger.
   bool CannotTell(const TriggerRule& successor, const Owner& owner, const Downstream& object) const;
-  // Whether `successor` has taken the trigger over, and the removed rule had only kept the object.
-  // An example is a binding that is named after an earlier requester.
+  // Returns true if `successor` has taken the trigger over, and the removed rule had kept the
+  // object without still generating it. An example is a binding that is named after an earlier
+  // requester.
   bool WasOnlyKept(const TriggerRule& successor, const Owner& owner,
                    const Downstream& object) const;
   // Returns the generate rules that may be meant to replace the rule `id`. Each appears once for

@@ -30,8 +30,8 @@ base::Result<Record> ParseRecord(const std::string& text, base::Arena& arena) {
 
 using Records = std::map<std::string, base::Result<Record>>;  // by key
 
-// The earliest known version of the object after an update. `stored`, the current one, may show
-// what a later request has changed.
+// Returns the earliest known version of the object after an update. `stored`, the current version,
+// may show what a later request has changed.
 Value VersionAfter(const match::AdmissionRequest& request, const Records& records, Value stored) {
   for (const auto& [key, other] : records) {
     if (other.ok() && StartsBetween(other->request, request, stored))
@@ -40,7 +40,7 @@ Value VersionAfter(const match::AdmissionRequest& request, const Records& record
   return stored;
 }
 
-// Like FateOf, with what the other requests for the object show.
+// Works like FateOf, but also uses what the other recorded requests for the object show.
 base::Result<Fate> FateAmong(const Records& records, ClusterClient& client, const PolicyView& view,
                              const match::AdmissionRequest& request, std::int64_t time,
                              const ObjectRef& ref, const Value& stored) {
@@ -56,8 +56,8 @@ base::Result<Fate> FateAmong(const Records& records, ClusterClient& client, cons
   return fate;
 }
 
-// Equal for requests of which at most one can have been stored. That is taken to be the last,
-// except among creations.
+// Returns the same key for requests of which the API server can have stored at most one. The last
+// of them is taken to be the stored one, except among creations.
 std::string RivalKey(const match::AdmissionRequest& request) {
   if (request.operation == match::Operation::kUpdate)
     return std::string(MetadataField(request.old_object, "resourceVersion")) + "/" +
@@ -74,8 +74,8 @@ bool IsCreationOfObject(const match::AdmissionRequest& request) {
   return request.operation == match::Operation::kCreate && request.sub_resource.empty();
 }
 
-// Whether an earlier entry has recorded the same creation for this rule. The API server draws a new
-// UID for each attempt, so whoever sends one a second time has learnt it from the first.
+// Returns true if an earlier entry has recorded the same creation for this rule. The API server
+// draws a new UID for each attempt, so a second review with that UID was copied from the first.
 bool RepeatsCreation(const Records& records, const std::string& key, const Value& rule) {
   const match::AdmissionRequest& request = records.at(key)->request;
   if (!IsCreationOfObject(request)) return false;
@@ -87,8 +87,9 @@ bool RepeatsCreation(const Records& records, const std::string& key, const Value
   });
 }
 
-// Cleanup deletes with the same account, but `skipBackgroundRequests` does not cover that.
-// Writer::Delete gives this form only to the deletions of rules.
+// Returns true if the request has the options that Writer::Delete uses only for the deletions of
+// rules. Cleanup deletes with the same account, but `skipBackgroundRequests` does not cover
+// cleanup.
 bool MayBeDeletionByRule(const match::AdmissionRequest& request) {
   return !FieldAt(request.options, {"preconditions", "resourceVersion"}).is_null() &&
          request.options.StringAt("propagationPolicy") == "Background" &&
@@ -107,7 +108,7 @@ base::Result<bool> IsOwnRequest(Environment& env, const match::AdmissionRequest&
                        .method = "POST",
                        .body = "{}"},
                       arena);
-  if (self.is_absent()) return true;  // Kubernetes 1.27
+  if (self.is_absent()) return true;  // Kubernetes 1.27 lacks this API
   if (!self.ok()) return ErrorOf("identify the service account", self);
   return FieldAt(self.object, {"status", "userInfo"}).StringAt("username") == user;
 }
@@ -205,7 +206,8 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
     return FateAmong(records, env.client, view, request, time, ref, stored[ref.Path()]);
   };
   std::set<std::string> handled;
-  std::vector<std::pair<const match::AdmissionRequest*, Value>> compared;  // with that version
+  // Each compared request, with the earliest known version of the object after it.
+  std::vector<std::pair<const match::AdmissionRequest*, Value>> compared;
   for (auto item = records.rbegin(); item != records.rend(); ++item) {
     const base::Result<Record>& record = item->second;
     if (!record.ok()) {
@@ -216,7 +218,7 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
     const match::AdmissionRequest& request = record->request;
     const std::int64_t time = IntegerAt(record->entry, {"time"});
     const auto rules = doc::Items(record->entry, "rules");
-    // The replica that recorded it may have newer policies and CRDs.
+    // The replica that recorded the request may have newer policies and CRDs.
     const bool knows_rules = std::ranges::all_of(rules, [&](const Value& id) {
       return id.is_string() &&
              IsLoadedOrGone(env.client, view, removed_rules, std::string(id.as_string()));
@@ -291,7 +293,8 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
                                  IsUpdateOfObject(request), std::string(request.uid)});
     }
   }
-  // No later entry changes the fate of a creation, and `started_creations` stops its rivals.
+  // If only creations were compared, the journal need not be read again. No later entry changes
+  // whether a creation was stored, and `started_creations` stops duplicates.
   const auto is_creation = [](const auto& one) { return IsCreationOfObject(*one.first); };
   if (batch.decided.empty() || std::ranges::all_of(compared, is_creation)) return {};
   // What the object shows may be the work of a request that the watch has not reported yet.

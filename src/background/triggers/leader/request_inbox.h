@@ -61,12 +61,13 @@ class RequestInbox {
   // Stops delivering the requests of further objects. An object whose delivery has begun is
   // finished.
   void Stop() { is_stopped_ = true; }
-  // Whether some request is with the handler, or waits to be removed from the journal.
+  // Returns true if some request is with the handler, or waits to be removed from the journal.
   bool IsHandling() const { return !open_.empty(); }
-  // Whether requests that were in the journal at the inbox's start may still be unhandled. It is
-  // false after 30 seconds, so that one unreadable object cannot hold up other work.
+  // Returns true while requests that were in the journal at the inbox's start may still be
+  // unhandled. It is false after 30 seconds, so that one unreadable object cannot hold up other
+  // work.
   bool IsCatchingUp() const;
-  // How full the fullest Secret for requests is, from 0 to 1.
+  // Returns how full the fullest Secret for requests is, from 0 to 1.
   double usage() const;
 
  private:
@@ -87,9 +88,9 @@ class RequestInbox {
   struct Known {
     // The digest with which the keys of its entries begin.
     std::string object;
-    // Its entries, as the watch of the journal has shown them.
+    // The object's entries, as the watch of the journal has shown them.
     JournalGuard::Entries entries;
-    // Its parts of `removed_` and of `started_creations_`.
+    // The parts of `removed_` and of `started_creations_` that concern the object.
     std::set<std::string> removed = {};
     std::set<std::string> started_creations = {};
   };
@@ -123,11 +124,13 @@ class RequestInbox {
   std::deque<std::string> removed_in_order_;
   // The keys of `open_` whose entries are being removed.
   std::set<std::string> removing_;
-  // The creations for which a rule has started, as the object's UID followed by the rule's ID, by
-  // the object's key in `queue_`. A later entry for the same creation is a stranger's, and must not
-  // run. An object is forgotten once the watch shows the journal without any entry about it. By
-  // then the watch has shown each entry that was written before the rule started, and the size of
-  // the journal bounds this map.
+  // The creations for which a rule has started. The key is the object's key in `queue_`, and each
+  // value is the object's UID followed by the rule's ID. A later entry for the same creation is
+  // forged, and must not run.
+  //
+  // An object is forgotten once the watch shows the journal without any entry about it. By then the
+  // watch has shown each entry that was written before the rule started. So the size of the journal
+  // bounds this map.
   std::map<std::string, std::set<std::string>> started_creations_;
   bool is_stopped_ = false;
   Jobs jobs_;

@@ -17,13 +17,14 @@ constexpr std::uint64_t kSavePeriod = 15'000;
 constexpr std::uint64_t kPublishPeriod = 2000;
 constexpr std::uint64_t kTidyPeriod = 60'000;
 
-// For RuleRecord::is_recorded.
+// Returns the value for RuleRecord::is_recorded, which says that the rule needs recorded requests.
 bool IsRecorded(const TriggerRule& rule, const RuleRecord& record) {
   if (rule.synchronizes) return record.deletes && DependsOnRequest(rule);
   return rule.on_requests && !rule.follows_watch();
 }
 
-// A synchronized rule knows by its downstreams which triggers it has had.
+// Returns true if only recorded requests tell the rule which triggers it has had. A synchronized
+// rule also knows that from its generated objects.
 bool KnowsTriggersOnlyAsRequests(const RuleRecord& record) {
   return record.is_recorded && !record.deletes;
 }
@@ -105,7 +106,9 @@ void TriggerController::Load() {
 void TriggerController::Update() {
   if (!queue_) return;
   removed_.MarkApplied(*store_);
-  NoteProgress();  // a watch that is replaced by that of another version hands its progress on
+  // Save the progress first, so that a watch that is replaced by one of another API version hands
+  // it on.
+  NoteProgress();
   const auto before = rules_;
   for (const auto& [id, state] : rules_) state->rule = nullptr;
   std::map<std::string, ResourcePtr> wanted;
@@ -160,7 +163,8 @@ void TriggerController::Update() {
   // starts.
   for (const auto& [id, record] : checkpoint_.rules) {
     if (!rules_.contains(id)) {
-      // Only this leader knows of such a doubt, and the next one must hold the deletion too.
+      // Only this leader knows that Kyverno may have lost track of an object. Store that fact,
+      // because the next leader must hold the deletion too.
       generated_.ForEach(id, [this](const Owner& owner, const Downstream& object) {
         if (!object.is_unknown_to_kyverno) return;
         SyncMarks marks = states_.Of(owner).marks;
@@ -170,7 +174,8 @@ void TriggerController::Update() {
       if (record.deletes && env_.enabled.generate) generated_.WatchResourcesOf(record);
       removed_.OnUnloaded(id);
     } else if (rules_.at(id)->rule->synchronizes) {
-      generated_.WatchResourcesOf(record);  // the search leaves out what we may no longer delete
+      // Watch these resources too, because Search leaves out those that we may no longer delete.
+      generated_.WatchResourcesOf(record);
     }
     synchronizes = synchronizes || record.deletes || record.lists_objects;
   }
@@ -183,8 +188,9 @@ void TriggerController::Update() {
   SweepNew();
 }
 
-// A rule turns to the watch when the last excluded user goes, or an exception that reads the
-// requester. The watch must not show it the triggers that it has had, or was spared, as requests.
+// A rule switches from recorded requests to the watch when the last excluded user is removed, or
+// the last exception that reads the requester. The watch must then not run the rule for triggers
+// whose requests it has already handled or was exempt from.
 void TriggerController::NoteRecording(RuleState& state) {
   const TriggerRule& rule = *state.rule;
   const auto found = checkpoint_.rules.find(state.id);
@@ -242,7 +248,8 @@ void TriggerController::ReconcileRule(const std::string& id,
               record.content_digest = is_known ? old.content_digest : 0;
               record.target_digest = is_known ? old.target_digest : 0;
               record.has_deleted = is_known && !record.deletes && (old.deletes || old.has_deleted);
-              record.version = at->version != 0 ? at->version : old.version;  // 0: it is gone
+              // The new version is 0 if the policy is gone.
+              record.version = at->version != 0 ? at->version : old.version;
               if (record.digest == digest && state->digest == 0) record = old;
               record.was_predicted = state->holds_due_deletions;
               prediction().NoteUse(record);
@@ -320,7 +327,7 @@ void TriggerController::OnTrigger(const TriggerWatches::Change& change) {
           change.type == Type::kCreated ? trigger.created.seconds : trigger.written.by_anyone,
           trigger.created.version};
     } else if (rule.synchronizes && (states_.Of({id, trigger.uid}).has_applied() ||
-                                     // It may be generating for this trigger right now.
+                                     // The rule may be generating for this trigger.
                                      queue_->Has(trigger.uid, id))) {
       item.causes = is_skipped ? kResync : kTriggerChanged;
       if (prediction().NeedsEvidence() && !change.last_state.is_null())
@@ -407,8 +414,9 @@ void TriggerController::NoteProgress() {
   }
 }
 
-// While marks are missing, it makes the next leader set them again, in ReplaceLostMarks and
-// NoteTarget. That can only cause holds.
+// Returns the checkpoint to store. While a rule's SyncMarks are unsaved, it tells the next leader
+// to set them again, in ReplaceLostMarks and NoteTarget. At worst, that leaves more changes to the
+// user.
 Checkpoint TriggerController::StorableCheckpoint() const {
   Checkpoint out = checkpoint_;
   for (auto& [id, record] : out.rules) {
@@ -450,7 +458,7 @@ void TriggerController::Publish() {
   if (generated_.has_pairing_changed() || std::ranges::any_of(rules_, is_starting))
     save_.StartWithin(0);
   removed_.MarkApplied(*store_);
-  SweepAfterExceptions();  // one may have expired
+  SweepAfterExceptions();  // an exception may have expired
   OfferObjects();
   Backlog backlog;
   std::set<std::string> with_update;  // the ObjectRef::Key of each trigger
@@ -472,7 +480,7 @@ void TriggerController::Publish() {
     const TriggerRule& rule = *state->second->rule;
     const bool has_trigger = triggers_.Find(owner.trigger_uid) != nullptr;
     if (!rule.synchronizes) return !rule.generates && has_trigger;
-    // The object of another trigger is held only while this one wants it.
+    // An object that belongs to another trigger stays held only while this trigger wants it.
     return is_own || (has_trigger && generated_.Shows(owner, object) &&
                       states_.Of(owner).contested.contains(object.ref.Key()));
   });

@@ -53,9 +53,9 @@ class TriggerController {
   // Stops starting work, for a shutdown. Call it repeatedly until it returns true, which means that
   // the running jobs and the writes to the journal have ended.
   bool Drain();
-  // Whether this leader could miss a trigger's deletion, because its watches are still starting.
-  // The prediction would then hold the trigger's objects. The result is false without the
-  // prediction, and after the leader's first 30 seconds.
+  // Returns true if this leader could miss a trigger's deletion, because its watches are still
+  // starting. The prediction of Kyverno (docs/holds.md) would then leave the trigger's objects to
+  // the user. Returns false without the prediction, and after the leader's first 30 seconds.
   bool WouldMissDeletions() const;
   std::size_t queued() const;
 
@@ -75,7 +75,7 @@ class TriggerController {
   struct RuleState : ActiveRule {
     // The hash of the last version of the rule that ReconcileRule has handled, or 0.
     std::int64_t digest = 0;
-    // The TriggerRule::content_digest of that version.
+    // The TriggerRule::content_digest of the last version that ReconcileRule has handled.
     std::int64_t content_digest = 0;
     std::uint64_t exceptions_digest = 0;
     // Whether this version still needed its first sweep when it was loaded.
@@ -94,7 +94,7 @@ class TriggerController {
     // over can give it up again at once, and that is a new offer.
     std::map<std::pair<std::string, std::string>, OfferStage> offers;
 
-    // Whether the loaded version of the rule has been queued for all its triggers.
+    // Returns true if the loaded version of the rule has been queued for all its triggers.
     bool IsSwept() const { return digest == rule->digest && swept.size() == resources.size(); }
   };
 
@@ -134,7 +134,8 @@ class TriggerController {
   // must wait, or "" if it need not.
   std::string ObstacleToDeletion(const Owner& owner, const Downstream& object,
                                  bool is_overdue) const;
-  // Whether `state` may still take over an object that the rule `id` has given up.
+  // Returns true if the rule `state` may still take over an object that the rule `id` no longer
+  // generates.
   static bool IsUndecided(const RuleState& state, const std::string& id, const Downstream& object,
                           bool is_overdue);
   RemovedRules::Obstacles ObstaclesToDeletion(const std::string& id, bool is_overdue) const;

@@ -14,7 +14,7 @@
 namespace portcullis::background {
 namespace {
 
-// The `uid` of an AdmissionRequest in JSON, or empty.
+// Returns the `uid` of an AdmissionRequest in JSON, or "" if it has none.
 std::string UidOfRequest(const std::string& request) {
   base::Arena arena;
   return std::string(json::Parse(request, arena).value_or(doc::Value()).StringAt("uid"));
@@ -56,10 +56,12 @@ void TriggerController::OnKeptLoaded(const std::vector<KeptTrigger>& all) {
 
 bool TriggerController::WasHandledByLastLeader(const AcceptedRequest& request) {
   if (inherited_requests_.erase({request.rule, request.request_uid}) != 0) return true;
-  // For any other rule, each request has an effect of its own, and so must run at least once.
+  // Only rules that depend on the latest request may skip one. For any other rule, each request has
+  // an effect of its own, and so must run at least once.
   const TriggerRule& rule = *rules_.at(request.rule)->rule;
   if (request.later_uids.empty() || !DependsOnRequest(rule) || rule.MatchesEvents()) return false;
-  // That leader took the requests in order, and may have acted on the one after the stored one.
+  // The last leader took the requests in order, and may have acted on the request after the stored
+  // one.
   const std::string stored = UidOfRequest(states_.Of({request.rule, request.uid}).request);
   return stored == request.request_uid ||
          std::ranges::any_of(request.later_uids, [&](const std::string& uid) {

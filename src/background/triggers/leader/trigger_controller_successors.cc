@@ -17,7 +17,8 @@ namespace portcullis::background {
 
 namespace {
 
-// For an object of a loaded rule. One whose trigger has an exception has no grace period.
+// Returns true if the object's rule is still loaded but no longer generates it. An object whose
+// trigger has an exception has no grace period.
 bool IsGivenUp(const TriggerState& state, const Downstream& object) {
   const bool is_unwanted = (object.grace && object.grace->reason == Reason::kNoLongerGenerated) ||
                            (object.is_dropped && state.exception.empty());
@@ -28,7 +29,7 @@ bool IsOnOffer(const TriggerState& state, const Downstream& object) {
   return IsGivenUp(state, object) && !state.marks.held_updates.contains(object.uid);
 }
 
-// Whether `rule` is offered the objects that the rule `id` gives up.
+// Returns true if `rule` may take over the objects that the rule `id` no longer generates.
 bool MaySucceed(const TriggerRule& rule, const std::string& id) {
   return rule.synchronizes && rule.id != id && HasScopeOf(rule, id);
 }
@@ -37,8 +38,8 @@ bool CanGenerateKindOf(const TriggerRule& rule, const Downstream& object) {
   return rule.CanGenerate(object.ref.resource->group, object.ref.resource->kind);
 }
 
-// Whether `rule` seems to have taken objects over from the rule `id`. Both must have stored the
-// same request for a trigger. If `id` is removed, that trigger's objects must all have left it.
+// Returns true if `rule` seems to have taken objects over from the rule `id`. Both must have stored
+// the same request for a trigger. If `id` is removed, it must have no object left for that trigger.
 // Otherwise the trigger must have an object under `rule` that is older than `rule`.
 bool HasTakenOver(TriggerStates& states, const ActiveRule& rule, const std::string& id,
                   bool is_removed) {
@@ -276,10 +277,10 @@ RemovedRules::Obstacles TriggerController::ObstaclesToDeletion(const std::string
   }
   const Moment since = checkpoint_.rules.at(id).since;
   queue_->ForEach([&](const ObjectRef& trigger, const TriggerQueue::Item& item) {
-    // What it is still generating would be left behind.
+    // Objects that the removed rule is still generating would be left behind.
     if (item.rule->id == id) out.for_all = "the rule is still running";
     const bool is_broken = item.failures.quick_retries_exhausted && item.failures.outages == 0;
-    // A rule that is older than the removed one is not its new name.
+    // A rule that is older than the removed rule cannot be its renamed version.
     if ((item.causes & kInherits) == 0 || (is_broken && item.rule->since <= since)) return;
     for (auto [at, end] = objects.equal_range(trigger.Key()); at != end; ++at) {
       if (!can_take(*item.rule, *at->second.ref.resource)) continue;

@@ -14,7 +14,8 @@ namespace {
 // Seconds by which an object's timestamps can precede its being stored.
 constexpr std::int64_t kAdmissionSlack = 35;
 
-// Of kCreated and kUpdated, those that the checkpoint has as handled for a recent trigger.
+// Returns those of the bits kCreated and kUpdated that the checkpoint lists as handled for a recent
+// trigger.
 unsigned HandledChanges(const Checkpoint& checkpoint, const std::string& path,
                         const Trigger& trigger) {
   const auto recent = checkpoint.recent.find(path);
@@ -26,7 +27,9 @@ unsigned HandledChanges(const Checkpoint& checkpoint, const std::string& path,
 }  // namespace
 
 void TriggerController::SweepNew() {
-  constexpr std::uint64_t kUntilSwept = 200;  // for few triggers; Publish offers the rest
+  // After this many milliseconds, a sweep of few triggers has ended. For longer sweeps, Publish
+  // makes the offers.
+  constexpr std::uint64_t kUntilSwept = 200;
   constexpr std::uint64_t kWhileCatchingUp = 100;
   removed_.MarkApplied(*store_);
   for (const auto& [id, state] : rules_) {
@@ -35,7 +38,8 @@ void TriggerController::SweepNew() {
       continue;
     ReplaceLostMarks(*state);
     if (state->swept.size() == state->resources.size()) continue;
-    // The last leader may have acted on a newer request than the stored one, which would undo that.
+    // Wait for the recorded requests. The last leader may have acted on a newer request than the
+    // stored one, and a run with the stored one would undo that.
     if (DependsOnRequest(*state->rule) && (!inbox_ || inbox_->IsCatchingUp())) {
       sweep_.StartWithin(kWhileCatchingUp);
       continue;
@@ -61,8 +65,9 @@ void TriggerController::SweepNew() {
   }
 }
 
-// The end of an exception generates what is missing. Its beginning matters too: once a trigger is
-// deleted, it is too late to ask whether an exception covered it.
+// Runs synchronized rules for all triggers when their exceptions change. When an exception ends,
+// that generates the missing objects. A new exception matters too: once a trigger is deleted, it is
+// too late to ask whether an exception covered it.
 void TriggerController::SweepAfterExceptions() {
   for (const auto& [id, state] : rules_) {
     const std::uint64_t digest = env_.view->catalog->ExceptionsDigest(*state->rule, NowSeconds());
@@ -73,7 +78,8 @@ void TriggerController::SweepAfterExceptions() {
   }
 }
 
-// Any of the rule's triggers may be behind. A run that finds no difference removes the mark.
+// If the journal has lost the rule's marks, any of its objects may be out of date, so all triggers
+// are marked. A run that finds no difference removes the mark.
 void TriggerController::ReplaceLostMarks(RuleState& state) {
   const std::string& id = state.id;
   RuleRecord& record = checkpoint_.rules[id];
@@ -91,8 +97,9 @@ void TriggerController::ReplaceLostMarks(RuleState& state) {
   }
 }
 
-// The rule may have gone and come back without a leader. A new trigger must not take over what
-// somebody has applied in that time.
+// Marks the objects over which a user has applied a manifest. The rule may have been deleted and
+// recreated while there was no leader, and a new trigger must not take over what was applied in
+// that time.
 void TriggerController::MarkAppliedInAbsence(const std::string& id) {
   generated_.ForEach(id, [this](const Owner& owner, const Downstream& object) {
     if (object.has_new_manifest) store_->MarkApplied(owner, object.uid);
@@ -139,7 +146,7 @@ void TriggerController::FindLostTriggers(const std::shared_ptr<RuleState>& state
     lost->insert(uid);
     queue_->Add(uid, {}, {state, kResync});
   }
-  // Some may be of a kind that cannot be listed. The queued work finds that out.
+  // Some lost triggers may be of a kind that cannot be listed. The queued work finds that out.
   state->lost_triggers =
       lost->empty() || state->swept.size() != state->resources.size() ? nullptr : lost;
 }
@@ -173,7 +180,8 @@ void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std
     if (rule.synchronizes) {
       const bool has_applied = known.has_applied();
       if (has_applied) item.causes &= ~kCreated;  // an earlier leader has seen it
-      // A running job may be generating from the earlier version of the rule.
+      // The sweep also queues a trigger with a running job, which may use the earlier version of
+      // the rule.
       if (has_applied || queue_->IsRunning(trigger.uid) || state->lost_triggers != nullptr ||
           with_old_clones.contains(trigger.uid) || StandingCauses(trigger, rule, state->since) != 0)
         item.causes |= state->is_redefined && !is_resync ? state->cause_of_edit : kResync;
@@ -186,7 +194,8 @@ void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std
 }
 
 void TriggerController::NoteRecentTriggers(const std::set<std::string>& paths) {
-  constexpr std::size_t kMaxRecent = 1000;  // of all paths; further triggers may run twice
+  // The limit is for all resources together. Triggers beyond it may run twice.
+  constexpr std::size_t kMaxRecent = 1000;
   std::set<std::string> needed;
   for (const auto& [id, state] : rules_) {
     if (!state->rule->synchronizes && state->rule->follows_watch())
@@ -269,7 +278,8 @@ void TriggerController::Resync() {
   if (has_searched_) generated_.Search();
   if (queued() == 0) held_.OnResync();
   for (const auto& [id, state] : rules_) {
-    // Old triggers would undo what the newest has done to their common target.
+    // A rule that computes its targets is not rerun, because old triggers would undo what the
+    // newest has done to their common target.
     if (state->rule->has_target_expression) continue;
     FindLostTriggers(state);
     for (const std::string& path : state->swept) Sweep(state, path, /*is_resync=*/true);

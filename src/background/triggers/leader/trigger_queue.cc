@@ -13,17 +13,19 @@
 namespace portcullis::background {
 namespace {
 
-// Milliseconds. A trigger that was replaced has another UID, and gets this long to take its
-// downstreams over.
+// The work for a lost trigger waits this many milliseconds. A recreated trigger has another UID,
+// and needs the time to take the generated objects over.
 constexpr std::uint64_t kLostTriggerDelay = 2000;
-// Another controller may keep changing a downstream, or rules may trigger each other.
+// A trigger is throttled after this many writes, because another controller may keep changing a
+// generated object, or rules may trigger each other.
 constexpr unsigned kWritesBeforeThrottling = 20;
 constexpr std::uint64_t kThrottle = 3000;
 // A rule with more errors in a minute gets no quick attempts, which would hold up other rules.
 constexpr unsigned kErrorsBeforeCrowding = 600;
 constexpr std::size_t kConcurrentJobs = 10;
 constexpr std::size_t kMaxUnkeptBytes = std::size_t{8} << 20;
-// Discovery lacks CRDs while an API server starts.
+// Failed work is dropped only after its kind has been unserved for this many milliseconds, because
+// discovery lacks CRDs while an API server starts.
 constexpr std::uint64_t kLongestUnserved = 600'000;
 
 std::string SubjectOf(const std::string& rule, const ObjectRef& trigger, const std::string& uid) {
@@ -31,7 +33,7 @@ std::string SubjectOf(const std::string& rule, const ObjectRef& trigger, const s
          (trigger.resource != nullptr ? trigger.Describe() : uid);
 }
 
-// Running tasks share the set, so it is replaced.
+// Adds the UID to the rule's lost triggers. The set is copied, because running tasks share it.
 void NoteLostTrigger(const ActiveRule& rule, const std::string& uid) {
   if (rule.lost_triggers != nullptr && rule.lost_triggers->contains(uid)) return;
   auto lost = std::make_shared<std::set<std::string>>();
@@ -135,7 +137,8 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
   Work& work = work_.at(uid);
   const std::uint64_t now = uv_now(env_.loop());
   const Trigger* known = parts_.triggers.Find(uid, &work.trigger);
-  // The trigger that would take its downstreams over may be among those that failed.
+  // The work for a lost trigger waits after a recent failure, because the failed trigger may be
+  // about to take its objects over.
   if (work.trigger.resource == nullptr && now < last_failure_ + 2 * kLostTriggerDelay)
     return done({true});
   const Turn turn = TakeTurn(uid, work);
@@ -152,7 +155,7 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
                                                      .source_clock = parts_.generated.clock(),
                                                      .is_deleted = work.is_deleted});
   std::vector<Item> items = std::exchange(work.waiting, {});
-  // In the order of the policy, and for each rule in that of the requests.
+  // Rules run in the order of their policy, and each rule's requests in the order of their arrival.
   std::ranges::stable_sort(items, {}, [](const Item& item) {
     return std::tuple(item.rule->rule, item.request.empty(), item.order);
   });
@@ -180,7 +183,8 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
     // The task of a synchronized rule has a copy of the state, which an earlier run would outdate.
     const bool awaits_run =
         active.rule->synchronizes && !run->tasks.empty() && run->tasks.back().rule == active.rule;
-    // Such evidence counts once, so the objects that it is about must be known.
+    // A recorded update or a deleted trigger's last state is used only once, so the generated
+    // objects must be known first.
     const bool awaits_objects = (!task.update.empty() || !task.migration.last_state.empty()) &&
                                 (!parts_.generated.is_synced() || active.followed_since == 0);
     if (awaits_offer || awaits_run || awaits_objects || parts_.store.IsSavingMarks(owner)) {
@@ -230,7 +234,8 @@ void TriggerQueue::OnRunEnded(const TriggerJob& run, const controllers::WorkQueu
                                  item.failures.outages < kRetriesInTurn;
     if (!is_retried_soon) EndTurn(item);
     if (outcome.checked_source != 0) item.rule->checked_source = outcome.checked_source;
-    // What it contests may have lost its trigger during the run.
+    // An object that this trigger wants may have lost its own trigger during the run, so the rule
+    // runs again.
     if (!outcome.contested.empty() && run.tasks[number].lost_triggers != item.rule->lost_triggers)
       Add(run.uid, run.trigger, {item.rule, kResync});
     // The request is now the rule's own, so it can take over the objects of its other predecessors.
@@ -251,7 +256,7 @@ void TriggerQueue::OnRunEnded(const TriggerJob& run, const controllers::WorkQueu
   KeepRequests(run.uid, work);
   const bool is_throttled = !work.waiting.empty() && writes_[run.uid] > kWritesBeforeThrottling;
   if (!work.waiting.empty()) queue_.Add(run.uid);
-  // ResumeDeletions ends that delay.
+  // Work that only waits for other jobs gets this long delay, which ResumeDeletions ends early.
   constexpr std::uint64_t kWhileJobsAreAwaited = 60'000;
   const auto only_awaits_jobs = [](const Item& item) {
     return item.awaits_jobs && item.serial == 0;
@@ -324,7 +329,7 @@ void TriggerQueue::OnSuccess(const TriggerJob& run, std::size_t number, Item& it
     return Merge(work.waiting, std::move(item));
   }
   if (run.tasks[number].request.empty() || !outcome.matched) return Release(item);
-  // An older request would undo this one.
+  // Drop the rule's older failed requests, because retrying one would undo this request.
   std::erase_if(work.failed, [&](Item& older) {
     if (older.rule != item.rule || older.request.empty() || older.order > item.order ||
         (rule.generates && !rule.synchronizes))
@@ -334,8 +339,9 @@ void TriggerQueue::OnSuccess(const TriggerJob& run, std::size_t number, Item& it
   });
   const std::string origin = OriginOf(item.request, rule);
   if (origin.empty() || run.uid.empty()) return Release(item);
-  // The trigger may have changed since. That run also repeats a refused write, because repeating
-  // this request would bring back what a later one deletes.
+  // Run the rule again, because the trigger may have changed since the request. That run also
+  // repeats a refused write. Repeating the request itself would bring back what a later request
+  // deletes.
   const unsigned repeated = outcome.error ? kUpdated : 0U;
   Add(run.uid, run.trigger,
       {.rule = item.rule, .causes = kResync | repeated, .settled_causes = repeated});
@@ -356,7 +362,8 @@ bool TriggerQueue::OnFailure(const TriggerJob& run, std::size_t number, Item& it
       if (finished.insert(target.uid).second) item.objects.push_back(target);
     }
   } else if (!is_transient) {
-    // The rule cannot restore these now, so what has their name later has not just replaced them.
+    // The rule cannot restore these deleted objects now. So an object that later has such a name
+    // does not count as a direct replacement.
     for (Downstream& former : item.objects) {
       former.is_confirmed = false;
       if (outcome.vanished.contains(former.uid)) former.uid.clear();
@@ -415,7 +422,8 @@ bool TriggerQueue::OnFailure(const TriggerJob& run, std::size_t number, Item& it
 
 void TriggerQueue::SetAside(const std::string& uid, Work& work, Item item, std::uint64_t delay) {
   const TriggerRule& rule = *item.rule->rule;
-  // The last update calls for new values as well as the earlier ones do.
+  // This recorded update replaces earlier failed ones, because it draws new random values just as
+  // they would.
   std::erase_if(work.failed, [&](Item& older) {
     const bool is_replaced = older.rule == item.rule && older.order < item.order &&
                              (older.causes & item.causes & kUpdateRecorded) != 0;
@@ -423,9 +431,12 @@ void TriggerQueue::SetAside(const std::string& uid, Work& work, Item item, std::
     return is_replaced;
   });
   if (rule.synchronizes && item.request.empty()) {
-    item.is_kept = std::make_shared<bool>(true);  // every leader looks at all its triggers
+    // The item needs no journal entry, because every leader runs a synchronized rule for all its
+    // triggers.
+    item.is_kept = std::make_shared<bool>(true);
   } else if (!Keep(uid, work.trigger, item) && !item.request.empty()) {
-    // It must not take the room of new requests, so only this process has it from now on.
+    // The failed request must not take the journal's room for new requests, so from now on it is
+    // only in memory.
     if (item.done) jobs_.OnLoop(std::exchange(item.done, nullptr))();
     if (unkept_bytes_ + item.request.size() > kMaxUnkeptBytes) {
       env_.Fail(ControllerOf(rule), "the lost trigger of " + SubjectOf(rule.id, work.trigger, uid),
@@ -462,7 +473,8 @@ bool TriggerQueue::Keep(const std::string& uid, const ObjectRef& trigger, Item& 
   return true;
 }
 
-// Later, the API server would have forgotten what shows that they were stored.
+// During a pause or shutdown, stores the accepted requests as kept work. Later, the API server
+// would no longer have the history that shows that it accepted them.
 void TriggerQueue::KeepRequests(const std::string& uid, Work& work) {
   if (!env_.paused && !is_stopped_) return;
   // Evidence of updates and deletions must leave room for the requests whose loss would deny other
@@ -496,7 +508,8 @@ void TriggerQueue::Release(Item& item) {
 void TriggerQueue::Tidy() {
   writes_.clear();
   errors_.clear();
-  // Their generated objects may have gone after them, or a recorded update may have come late.
+  // Check deleted triggers again: their generated objects may be gone by now, or a recorded update
+  // may have come late.
   for (auto next = work_.begin(); env_.paused && next != work_.end();)
     ForgetDeleted(std::string((next++)->first));
 }

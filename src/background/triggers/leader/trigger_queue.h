@@ -55,9 +55,9 @@ struct TriggerSearch {
   bool is_running = false;
 
   bool AwaitsOlderTriggers() const { return older_unqueued != 0 || !older_queued.empty(); }
-  // Whether the object's deletion must wait for this search. Every object waits while `is_running`.
-  // After that, RBAC objects and clones are deleted, because access must be revoked promptly. Other
-  // objects go on waiting while any trigger has a transient error.
+  // Returns true if the object's deletion must wait for this search. Every object waits while
+  // `is_running`. After that, RBAC objects and clones are deleted, because access must be revoked
+  // promptly. Other objects go on waiting while any trigger has a transient error.
   bool Delays(const Downstream& object) const {
     return is_running || (!queued.empty() && !GrantsAccess(object));
   }
@@ -161,7 +161,8 @@ class TriggerQueue {
     bool awaits_heirs = false;
     // Whether the item has nothing to do until one of `deletions` may go on.
     bool awaits_jobs = false;
-    // Add raises it according to the causes. It falls back to kBacklog when `serial` becomes 0.
+    // Add raises the urgency according to the causes. It falls back to kBacklog when `serial`
+    // becomes 0.
     controllers::Urgency urgency = controllers::Urgency::kBacklog;
     // Add numbers the items. The number becomes 0 once the item has had its job, so that deletions
     // no longer wait for it.
@@ -227,21 +228,23 @@ class TriggerQueue {
   // ForgetDeleted for each trigger. Call it about once a minute.
   void Tidy();
 
-  // Whether the rule with this ID has unfinished work for the trigger.
+  // Returns true if the rule with this ID has unfinished work for the trigger.
   bool Has(const std::string& uid, const std::string& rule) const;
-  // Whether the rule is about to take objects over for the trigger. Failed work does not count.
+  // Returns true if the rule is about to take objects over for the trigger. Failed work does not
+  // count.
   bool IsInheriting(const std::string& uid, const ActiveRule& rule) const;
-  // Whether a job is running for the trigger.
+  // Returns true if a job is running for the trigger.
   bool IsRunning(const std::string& uid) const {
     return work_.contains(uid) && work_.at(uid).is_running;
   }
-  // Whether any rule has waiting or running work for the trigger. Failed work does not count.
+  // Returns true if any rule has waiting or running work for the trigger. Failed work does not
+  // count.
   bool IsWorkingOn(const std::string& uid) const {
     return work_.contains(uid) && !(work_.at(uid).waiting.empty() && work_.at(uid).running.empty());
   }
   // Visits all unfinished work.
   void ForEach(const std::function<void(const ObjectRef&, const Item&)>& visit) const;
-  // The number of queued triggers, without those that have only failed work.
+  // Returns the number of queued triggers, without those that have only failed work.
   std::size_t size() const { return queue_.size(); }
   std::size_t running() const { return running_; }
 
@@ -262,7 +265,7 @@ class TriggerQueue {
   // Which of a trigger's waiting rules may run now.
   enum class Turn : std::uint8_t { kAllRules, kClusterRules, kNone };
 
-  // The namespace of the item's policy. It is empty for a cluster-wide rule, and for a removed one.
+  // Returns the namespace of the item's policy, or "" for a cluster-wide or removed rule.
   static std::string TenantOf(const Item& item);
   // Claims a job for the trigger's namespaced rules, if it has any. After kNone, or false, the
   // trigger waits for such a job, and the caller must not call `done`.

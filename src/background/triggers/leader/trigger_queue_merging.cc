@@ -32,14 +32,16 @@ void TriggerQueue::Merge(std::vector<Item>& items, Item item) {
     if (std::ranges::count(same->deletions, deletion.uid, &WaitingDeletion::uid) == 0)
       same->deletions.push_back(std::move(deletion));
   }
-  if (!item.request.empty()) return;  // a crash has left it in both parts of the journal
+  // Equal requests need no further merging. A crash has left the request in two parts of the
+  // journal.
+  if (!item.request.empty()) return;
   const unsigned unsettled =
       (same->causes & ~same->settled_causes) | (item.causes & ~item.settled_causes);
   same->causes |= item.causes;
   same->settled_causes = same->causes & ~unsettled;
   same->order = std::max(same->order, item.order);
   if (!item.last_state.empty()) same->last_state = std::move(item.last_state);
-  // What is kept no longer holds the checkpoint back.
+  // Work that is kept in the journal no longer holds the checkpoint back.
   for (Item* one : {&*same, &item}) {
     if (const auto is_kept = std::exchange(one->is_kept, nullptr); is_kept != nullptr && *is_kept) {
       one->event = {};

@@ -1,4 +1,4 @@
-// What TriggerQueue tells a job about its rule and trigger.
+// The part of TriggerQueue that builds the RuleTask, which tells a job about its rule and trigger.
 
 #include <algorithm>
 #include <string>
@@ -38,7 +38,8 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   task.offered = parts_.offered;
   task.rule_written = active.WrittenAt();
   task.state = parts_.states.Of(owner);
-  // Each new hold makes the store collect them again, so a cut-over must not ask in every run.
+  // Each new hold makes the store collect all held updates again, so a migration must not ask for
+  // them in every run.
   if (!prediction.FindsHoldsAgain() || task.state.objects.empty())
     task.migration.all_held_updates = parts_.store.HeldUpdates();
   for (Downstream former : item.objects) {

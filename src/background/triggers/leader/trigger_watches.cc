@@ -63,7 +63,7 @@ void TriggerWatches::OnEvent(Watched& watched, const Informer::Key& key, const T
       KyvernoPrediction(*env_.view).TakesTerminatingForDeleted())
     changed_({Change::Type::kDeleted, ref, *after});
   watched.by_uid.emplace(after->uid, key);
-  // Clients can write any time into managedFields.
+  // The time is capped at the present, because clients can write any time into managedFields.
   watched.latest = {
       std::max(watched.latest.seconds,
                std::min(std::max(after->written.by_anyone, after->created.seconds), NowSeconds())),

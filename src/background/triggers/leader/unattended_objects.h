@@ -43,7 +43,8 @@ class UnattendedObjects {
   // Lists the clones of removed rules that `rule` may be meant to take over, but cannot, because it
   // lacks their requests.
   void ListClonesWithoutRequest(const TriggerRule& rule, Backlog& out) const;
-  // Whether the rule with this ID is neither loaded nor in the grace period after its removal.
+  // Returns true if the rule with this ID is neither loaded nor in the grace period after its
+  // removal.
   bool IsGone(const std::string& id) const;
   // Lists the triggers whose generated objects are gone, and cannot be restored without the
   // request.

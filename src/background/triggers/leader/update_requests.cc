@@ -34,7 +34,7 @@ base::Result<DatedNames> OldestFirst(ClusterClient& client, const ApiResource& r
   return out;
 }
 
-// Null: it is not loaded.
+// Returns the rule that an UpdateRequest names, or null if that rule is not loaded.
 const TriggerRule* RequestedRule(const Catalog& catalog, const Value& spec, std::string_view name) {
   const std::string_view type = spec.StringAt("requestType");
   for (const TriggerRule& rule : catalog.rules()) {
@@ -47,8 +47,9 @@ const TriggerRule* RequestedRule(const Catalog& catalog, const Value& spec, std:
   return nullptr;
 }
 
-// Kyverno writes these when a policy, source or downstream changes. A new leader does most of that
-// work anyway, but would not know that a trigger once had a downstream that is missing now.
+// Returns the work for an UpdateRequest without an admission request. Kyverno writes those when a
+// policy, clone source or generated object changes. A new leader does most of that work anyway, but
+// would not know that a trigger once had a generated object that is missing now.
 base::Result<std::vector<RequestedWork>> WorkWithoutRequest(ClusterClient& client,
                                                             const TriggerRule& rule,
                                                             const Value& entry) {
@@ -66,14 +67,15 @@ base::Result<std::vector<RequestedWork>> WorkWithoutRequest(ClusterClient& clien
   if (ref.name.empty()) {
     PC_ASSIGN(ref.name, FindByUid(client, *resource, ref.ns, uid));
   }
-  // Kyverno was about to update the downstreams, so that is not held. Random values stay.
+  // Kyverno was about to update the generated objects, so the update needs no approval. Random
+  // values stay.
   const unsigned cause = rule.is_volatile ? kResync : kSourceChanged;
   if (ref.is_valid()) out.push_back({rule.id, ref, uid, cause | kOnceCreated | kOnceUpdated});
   return out;
 }
 
-// Kyverno writes an UpdateRequest before the API server has stored the request, so that may have
-// been rejected.
+// Returns the work for an UpdateRequest with an admission request. Kyverno writes it before the API
+// server has stored the change, so the request may have been rejected.
 base::Result<std::vector<RequestedWork>> WorkOfRequest(ClusterClient& client,
                                                        const PolicyView& view,
                                                        const TriggerRule& rule, const Value& given,
@@ -182,7 +184,7 @@ base::Result<UpdateRequests::Reading> UpdateRequests::Read(Environment& env, con
   const Value spec = MapAt(object, "spec");
   const Value request = FieldAt(spec, {"context", "admissionRequestInfo", "admissionRequest"});
   std::span<const Value> entries = doc::Items(spec, "ruleContext");
-  if (entries.empty()) entries = {&spec, 1};  // it has the one rule itself
+  if (entries.empty()) entries = {&spec, 1};  // `spec` itself names the only rule
   Reading out{true};
   for (const Value& entry : entries) {
     const TriggerRule* rule = RequestedRule(*view.catalog, spec, entry.StringAt("rule"));
@@ -206,7 +208,7 @@ void UpdateRequests::ReadNext() {
              ref = RefOf(waiting_.front())](Environment& env) { return Read(env, *view, ref); },
             [this](const base::Result<Reading>& reading) {
               is_reading_ = false;
-              // Later ones wait, because they may be about the same trigger.
+              // Later UpdateRequests wait for this one, because they may be about the same trigger.
               if (!reading.ok() && IsTransient(reading.error()))
                 return read_.Start(kUpdateRequestsRetry);
               const std::string name = std::move(waiting_.front());

@@ -26,7 +26,7 @@ std::map<std::string, Pairing> ReadPairings(const Value& stored) {
   return out;
 }
 
-// Null if there are none.
+// Returns the pairings as JSON, or null if there are none.
 Value PairingsValue(const std::map<std::string, Pairing>& pairings, base::Arena& arena) {
   const auto hashes = [&](const std::set<std::uint64_t>& all) {
     doc::ListBuilder out;

@@ -19,8 +19,9 @@ using doc::Value;
 
 constexpr std::string_view kGeneratePrefix = "generate.kyverno.io/";
 
-// Controllers of Kubernetes write these, and would write them again if they were removed. Not
-// pod-security.kubernetes.io or ingress annotations, which users set.
+// Returns true for the labels and annotations that Kubernetes' controllers write, and would write
+// again if they were removed. It leaves out pod-security.kubernetes.io and ingress annotations,
+// which users set.
 bool IsControllerKey(std::string_view key) {
   constexpr std::string_view kPrefixes[] = {
       "kubernetes.io/metadata.name", "kubernetes.io/service-account.",
@@ -47,7 +48,8 @@ Value ContentOfPart(const Value& object, ObjectPart part, base::Arena& arena) {
   return doc::WithEntry(arena, MapAt(content, "metadata"), "labels", labels.Build(arena));
 }
 
-// `field` is a map of base64 texts, which the API server decodes and encodes again.
+// Removes line breaks from the base64 texts in the map `field`, as the API server does when it
+// decodes and encodes them again.
 Value WithoutLineBreaks(const Value& object, std::string_view field, base::Arena& arena) {
   doc::MapBuilder out(MapAt(object, field));
   for (const auto& [key, value] : MapAt(object, field).as_map()) {
@@ -59,7 +61,7 @@ Value WithoutLineBreaks(const Value& object, std::string_view field, base::Arena
   return out.size() == 0 ? object : doc::WithEntry(arena, object, field, out.Build(arena));
 }
 
-// The same maps and lists, with `true` in place of each other value.
+// Returns the same maps and lists, with `true` in place of each other value except null.
 Value ShapeOf(const Value& value, base::Arena& arena) {
   if (value.is_list()) {
     doc::ListBuilder items;
@@ -72,7 +74,8 @@ Value ShapeOf(const Value& value, base::Arena& arena) {
   return doc::MakeMap(arena, fields);
 }
 
-// The entries of managedFields in which others than the controllers have fields of this part.
+// Returns the entries of managedFields in which a manager other than our controllers and Kyverno's
+// owns fields of this part.
 std::vector<Value> EntriesOfOthers(const Value& object, ObjectPart part) {
   const auto is_in_part = [part](const doc::MapEntry& field) {
     const std::string_view name = field.key.as_string();
@@ -101,7 +104,8 @@ std::uint64_t LayoutOfPart(const Value& object, ObjectPart part) {
   return out;
 }
 
-// Whoever has written the rule's labels too has restored the object from a backup.
+// Returns true if this entry of managedFields comes from restoring a backup. The sign of that is
+// that its manager has written the rule's labels too.
 bool IsOfRestore(const Value& entry) {
   const Value labels = MapAt(FieldAt(entry, {"fieldsV1", "f:metadata"}), "f:labels");
   return std::ranges::any_of(labels.as_map(), [](const doc::MapEntry& label) {
@@ -113,7 +117,8 @@ bool IsOfEdit(const Value& entry, const Value& object) {
   return !IsOfRestore(entry) || SecondsOf(entry.StringAt("time")) > CreationOf(object).seconds;
 }
 
-// Whether others have written fields of this part, other than by restoring the object.
+// Returns true if another field manager has written fields of this part, other than by restoring
+// the object.
 bool HasEditOfOthers(const Value& object, ObjectPart part) {
   return std::ranges::any_of(EntriesOfOthers(object, part),
                              [&](const Value& entry) { return IsOfEdit(entry, object); });
@@ -129,8 +134,8 @@ bool IsValueEdited(const Value& object, std::string_view field, std::string_view
       });
 }
 
-// Whether a set of fields has a value inside a map. Whoever has added a map goes on owning the map
-// itself after their edit has been undone.
+// Returns true if a set of managed fields has a value inside a map. The map itself does not count,
+// because a manager that has added a map still owns it after the edit is undone.
 bool OwnsMembers(const Value& fields) {
   return std::ranges::any_of(fields.as_map(), [](const doc::MapEntry& field) {
     if (!field.value.is_map()) return false;
@@ -139,7 +144,8 @@ bool OwnsMembers(const Value& fields) {
   });
 }
 
-// Whether an entry of managedFields has fields that a manifest sets, unlike a finalizer.
+// Returns true if an entry of managedFields has fields that a manifest sets. A finalizer does not
+// count.
 bool OwnsContent(const Value& entry) {
   const auto has_members = [](const doc::MapEntry& field) {
     const std::string_view name = field.key.as_string();
@@ -149,9 +155,10 @@ bool OwnsContent(const Value& entry) {
   return std::ranges::any_of(MapAt(entry, "fieldsV1").as_map(), has_members);
 }
 
-// The entries of managedFields for what users have written, and no rule has undone.
+// Returns the entries of managedFields for users' edits that no rule has undone.
 std::vector<Value> StandingEdits(const Value& object) {
-  // Whoever has restored the object from a backup has written it at its creation.
+  // Writes in the second of the object's creation do not count, because they come from restoring a
+  // backup.
   const std::int64_t since =
       std::max(LastWriteOf(object).of_controllers, CreationOf(object).seconds + 1);
   const auto has_applied = [&](const Value& entry) {
@@ -176,7 +183,7 @@ bool IsOriginalIfAdmissionTook(std::chrono::seconds time, const Value& object) {
   return write.by_controllers && write.of_controllers + time.count() >= CreationOf(object).seconds;
 }
 
-// Whether a set of fields has one that `others` lacks.
+// Returns true if the set `fields` has a field that `others` lacks.
 bool HasFieldBeyond(const Value& fields, const Value& others) {
   return std::ranges::any_of(fields.as_map(), [&](const doc::MapEntry& field) {
     const Value other = FieldAt(others, {field.key.as_string()});
@@ -276,7 +283,8 @@ bool HasValueOfOthers(const Value& object) {
 }
 
 bool IsAppliedByOthers(const Value& object) {
-  // A mere edit keeps no access. An object that was listed has no type, but its managedFields do.
+  // For an RBAC object only a manifest counts, so that a mere edit cannot keep access alive. The
+  // API group comes from managedFields, because a listed object has no apiVersion.
   const auto is_of_rbac = [](const Value& entry) {
     return schema::ParseApiVersion(entry.StringAt("apiVersion")).group ==
            "rbac.authorization.k8s.io";
@@ -382,7 +390,8 @@ Value Storable(const ApiResource& resource, const Value& generated, base::Arena&
   // Kubernetes fills in the rules of an aggregated role, which is often written with `rules: []`.
   if (IsRbac(resource) && doc::Member(out, "aggregationRule") != nullptr)
     out = doc::WithoutEntry(arena, out, "rules");
-  // A variable such as `{{elementIndex}}` keeps its type.
+  // A variable such as `{{elementIndex}}` keeps its type, so numbers and booleans are turned into
+  // strings here.
   for (const std::string_view field : {"labels", "annotations"}) {
     doc::MapBuilder pairs;
     for (const auto& [key, value] : MapAt(MapAt(out, "metadata"), field).as_map())

@@ -191,20 +191,21 @@ bool HasController(const doc::Value& object);
 // *edit* changes single fields, as `kubectl edit` does. *Applying a manifest* declares the whole
 // object, and is therefore a stronger sign that a user wants to own it.
 
-// Whether managedFields show that somebody has written the object since the controllers did. An
-// edit that only removes fields leaves no trace there.
+// Returns true if managedFields show that another field manager has written the object since the
+// controllers did. An edit that only removes fields leaves no trace there.
 bool IsWrittenByOthers(const doc::Value& object);
-// Whether somebody has written fields outside `metadata` and `status` since the controllers did.
+// Returns true if another field manager has written fields outside `metadata` and `status` since
+// the controllers did.
 bool HasBodyOfOthers(const doc::Value& object);
-// Whether a field outside `metadata` and `status` still has a value from somebody's edit, even if
-// the controllers have written other fields since.
+// Returns true if a field outside `metadata` and `status` still has a value from a user's edit,
+// even if the controllers have written other fields since.
 bool HasValueOfOthers(const doc::Value& object);
 // Returns whether somebody has edited the object or applied a manifest over it, and no rule has
 // undone that. Such an object is not deleted after a grace period. For an RBAC object, only a
 // manifest counts. The function reads only the metadata.
 bool IsAppliedByOthers(const doc::Value& object);
-// Whether somebody has applied a manifest over the object, with `kubectl apply`, server-side apply
-// or Helm, and no rule has undone that.
+// Returns true if a user has applied a manifest over the object, with `kubectl apply`, server-side
+// apply or Helm, and no rule has undone that.
 bool HasManifestOfOthers(const doc::Value& object);
 // Returns whether the object is an RBAC object or a clone, such as a copied credential. Users who
 // get access through such an object must not be able to prevent its deletion.
@@ -246,7 +247,7 @@ std::map<std::string, std::string> OwnerLabels(const TriggerRule& rule,
 
 // Returns whether a user has approved a held update with the annotation portcullis/overwrite=true.
 bool IsReleased(const doc::Value& object);
-// Returns the object with that annotation.
+// Returns the object with the annotation portcullis/overwrite=true.
 doc::Value WithRelease(const doc::Value& object, base::Arena& arena);
 // Returns the object without the annotation portcullis/overwrite=true.
 doc::Value WithoutRelease(const doc::Value& object, base::Arena& arena);

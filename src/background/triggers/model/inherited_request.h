@@ -15,15 +15,15 @@
 
 namespace portcullis::background {
 
-// Whether `rule` is the same as the removed rule `id`, apart from the policy's name. For rules with
-// random values, the comparison ignores settings such as `synchronize`, which may be out of date in
-// `record`.
+// Returns true if `rule` is the same as the removed rule `id`, apart from the policy's name. For
+// rules with random values, the comparison ignores settings such as `synchronize`, which may be out
+// of date in `record`.
 bool IsTwin(const TriggerRule& rule, const std::string& id, const RuleRecord& record);
 // Returns the first rule of the catalog for which IsTwin is true, or null.
 const TriggerRule* TwinOf(const Catalog& catalog, const std::string& id, const RuleRecord& record);
 
-// Whether the JSON requests `a` and `b` have the same user and the same old object. Each of those
-// is compared only if the rule reads it.
+// Returns true if the JSON requests `a` and `b` have the same user and the same old object. Each of
+// those is compared only if the rule reads it.
 bool RequestsAgree(const TriggerRule& rule, const std::string& a, const std::string& b);
 
 // Copies a predecessor's request into a task that has none. Identical rules are preferred. Next
@@ -38,9 +38,9 @@ void InheritRequest(std::vector<Predecessor> predecessors, const std::string& ch
 const Predecessor* UndisputedPredecessor(const TriggerRule& rule,
                                          const std::vector<Predecessor>& predecessors);
 
-// Whether `successor` may generate an object of `owner`, but needs a request that neither rule has
-// stored. Access must not stay on a guess, so an RBAC object or a clone counts only if a run has
-// put it into TriggerState::likely_wanted_by.
+// Returns true if `successor` may generate an object of `owner`, but needs a request that neither
+// rule has stored. Access must not stay on a guess, so an RBAC object or a clone counts only if a
+// run has put it into TriggerState::likely_wanted_by.
 bool LacksRequestFor(const TriggerRule& successor, const TriggerStates& states, const Owner& owner,
                      const Downstream& object);
 

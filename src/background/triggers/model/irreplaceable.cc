@@ -24,7 +24,7 @@ Value WithRandomKeysKept(const Value& live, const Value& wanted, const Value& ag
   const auto is_random = [&](const Value& key) {
     return !doc::DataEqual(value_in(wanted, key), value_in(again, key));
   };
-  // A new random key may be the new name of a password, so no old key goes in the same write.
+  // A new random key may be a renamed password, so the write that adds it removes no old key.
   const bool adds_random_key =
       std::ranges::any_of(MapAt(wanted, "data").as_map(), [&](const doc::MapEntry& entry) {
         return is_random(entry.key) && value_in(live, entry.key).is_null();

@@ -16,7 +16,8 @@ class Predictor : private Situation {
   Decision Run() const {
     const Decision own = DecideWithoutHolds(Widened());
     if (own.action == Action::kRestoreMetadata) return {Action::kLeave, Reason::kKeepsValues};
-    // Its hold must outlast the creation of the trigger that would have taken it over.
+    // The update stays held, even after the creation of a trigger that would take the edited object
+    // over.
     if (own.action == Action::kYield && owner == Owner::kAbandoned && history == History::kEdited)
       return {Action::kHoldUpdate, Reason::kEditOfRandomValues};
     if (own.action == Action::kOverwrite) {
@@ -33,7 +34,8 @@ class Predictor : private Situation {
   }
 
  private:
-  // Where Kyverno deletes or overwrites more, a situation in which the controllers do the same.
+  // Where Kyverno deletes or overwrites more than our controllers, this returns a changed situation
+  // in which they do the same.
   Situation Widened() const {
     Situation out = *this;
     if (upkeep == Upkeep::kRemoved) {
@@ -49,7 +51,8 @@ class Predictor : private Situation {
     return out;
   }
 
-  // For an object that would be overwritten without the prediction.
+  // Takes an object that would be overwritten if Kyverno were not predicted. Returns why the update
+  // is held, or nullopt.
   std::optional<Reason> WhyUpdateIsHeld() const {
     if (history == History::kReleased) return std::nullopt;
     const bool is_random = values != Values::kRepeatable;
@@ -68,7 +71,8 @@ class Predictor : private Situation {
     return KyvernoWouldDrawAgain() ? std::nullopt : std::optional(Reason::kNeedsNewValues);
   }
 
-  // A new password cannot be taken back, so it needs as much certainty as a deletion.
+  // Returns true if Kyverno would certainly draw new random values. A new password cannot be taken
+  // back, so it needs as much certainty as a deletion.
   bool KyvernoWouldDrawAgain() const {
     if (is_unknown_to_kyverno || (IsCel() && !IsOwn())) return false;
     if (saw_trigger_change) return true;
@@ -77,11 +81,13 @@ class Predictor : private Situation {
             (history == History::kSourceEdited && saw_source));
   }
 
-  // For an object that would be deleted without the prediction, for this reason.
+  // Takes an object that would be deleted for `reason` if Kyverno were not predicted. Returns true
+  // if this leader has seen a cause for which Kyverno would delete it too.
   bool SawCauseOfDeletion(Reason reason) const {
     // Kyverno deletes what a GeneratingPolicy has in its memory (background/gpol).
     if (upkeep == Upkeep::kRemoved) return !is_unknown_to_kyverno && !(IsCel() && IsHeld());
-    if (HasPeriod()) return true;  // this was decided when the period began
+    // If the object has a grace period, the cause was checked when that period began.
+    if (HasPeriod()) return true;
     if (is_unknown_to_kyverno) return false;
     const bool is_older = IsHeld() || rule_change == RuleChange::kIntroduced;
     if (reason == Reason::kSourceMissing && (event != Event::kGone || IsCel()))
@@ -100,7 +106,8 @@ class Predictor : private Situation {
   }
 };
 
-// A classic rule in Kyverno takes such a source for a downstream, and does not follow it.
+// Returns true if a classic rule in Kyverno would mistake the clone source for a generated object,
+// and so would not follow its changes.
 bool TakesForDownstream(const TriggerRule& rule, const doc::Value& source) {
   return !rule.is_cel() && !source.is_null() &&
          LabelsOf(source).StringAt(kManagedByLabel) == "kyverno";
@@ -206,7 +213,8 @@ bool KyvernoPrediction::LosesAtEdit(const TriggerRule& rule, const RuleRecord& b
   return is_on_ && before.target_digest != 0 && before.target_digest != rule.target_digest;
 }
 
-// Kyverno takes no notice of such an edit (policy/policy_controller.go, updatePolicy).
+// Kyverno ignores edits of a policy that does not run in the background
+// (policy/policy_controller.go, updatePolicy).
 bool KyvernoPrediction::LosesAtRemoval(const doc::Value& policy) const {
   return is_on_ && !policy.is_null() && !RunsInBackground(policy);
 }

@@ -34,7 +34,8 @@ class Decider : private Situation {
     return history == History::kGraceOver ? DeleteNow(reason)
                                           : Decision{Action::kDeleteAfterGrace, reason};
   }
-  // Why the object must not be deleted, whatever has happened to its rule, trigger or source.
+  // Returns why the object must not be deleted, whatever has happened to its rule, trigger or
+  // source. Returns nullopt if it may be.
   std::optional<Reason> LackOfProof() const {
     if (owner == Owner::kCopy) return Reason::kIsCopy;
     if (owner == Owner::kUnpaired) return Reason::kUnclaimed;
@@ -48,13 +49,13 @@ class Decider : private Situation {
             Reason::kRuleRemoved};
   }
 
-  // The rule generates an object of this name.
+  // Decides about an object whose name the rule generates now.
   Decision OfWanted() const {
     if (owner == Owner::kAdoptable) return {Action::kRelabel, Reason::kAdopted};
     const bool is_requested = event == Event::kRequested;
     if (upkeep != Upkeep::kSynchronized && !(upkeep == Upkeep::kOnRequest && is_requested))
       return {Action::kLeave, Reason::kNotSynchronized};
-    // Of several triggers with one object, the one that changed last has it.
+    // If several triggers generate one object, it belongs to the trigger that changed last.
     if (owner == Owner::kOtherTrigger && !is_requested)
       return {Action::kYield, Reason::kOfAnotherTrigger};
     if (owner == Owner::kForeign || owner == Owner::kAbandoned)
@@ -66,7 +67,7 @@ class Decider : private Situation {
     return {Action::kLeave, Reason::kKeepsValues};
   }
 
-  // The rule has generated the object, and does not now.
+  // Decides about an object that the rule has generated earlier, but does not generate now.
   Decision OfUnwanted() const {
     if (upkeep != Upkeep::kSynchronized) return {Action::kLeave, Reason::kNotSynchronized};
     if (const std::optional<Reason> lack = LackOfProof()) return {Action::kLeave, *lack};
@@ -77,15 +78,16 @@ class Decider : private Situation {
     if (source == Source::kMissing) return DeleteAfterGrace(Reason::kSourceMissing);
     if (is_gone && matches_every_request) return DeleteNow(Reason::kTriggerDeleted);
     if (result == Result::kMissesObject) return {};
-    // An unrelated update of the trigger does not cut a period short. Without the trigger, nothing
-    // shows whether the cause of the period still holds.
+    // An unrelated update of the trigger does not cut a grace period short. Without the trigger,
+    // nothing shows whether the cause of the period still holds.
     if (HasPeriod() && !is_gone) return DeleteAfterGrace(Reason::kNoLongerGenerated);
-    // An earlier leader cannot have held the deletion of what the rule keeps when it stops
-    // matching.
+    // A possible hold counts only if the rule would delete the object. If the rule keeps its
+    // objects when it stops matching, no earlier leader can have held a deletion.
     if (IsHeld() && !is_gone && (matches_every_request || Matches()))
       return DeleteAfterGrace(Reason::kNoLongerGenerated);
     if (is_gone || !IsObsolete()) return {Action::kLeave, Reason::kKeptByRule};
-    // The real cause may be a lookup that is wrong for a moment, or a mistake in the rule.
+    // The deletion waits, because its real cause may be a lookup that is wrong for a moment, or a
+    // mistake in the rule.
     if (!IsByTrigger() || rule_change != RuleChange::kNone ||
         IsAnyOf(result, Result::kNoMatchByNamespace, Result::kNoMatchByLookup))
       return DeleteAfterGrace(Reason::kNoLongerGenerated);
@@ -93,13 +95,15 @@ class Decider : private Situation {
   }
 
   bool IsObsolete() const {
-    // A condition such as "no such object exists yet" turns false by generating.
+    // A condition such as "no such object exists yet" turns false because the rule has generated
+    // the object.
     if (result == Result::kNoMatchByOwnOutput || (Matches() && form == Form::kLoop)) return false;
     const bool is_steady =
         IsAnyOf(result, Result::kOthers, Result::kNoMatch, Result::kNoMatchByNamespace);
     if (matches_every_request && (is_steady || IsByTrigger() || rule_change == RuleChange::kEdited))
       return true;
-    // Its source has left a list.
+    // A clone is obsolete if its source still exists but is no longer in the list that the rule
+    // clones.
     return Matches() && source == Source::kPresent &&
            (history == History::kSourceEdited || form == Form::kCloneList);
   }

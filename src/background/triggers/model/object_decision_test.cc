@@ -33,7 +33,8 @@ bool IsWanted(const Situation& s) {
          s.result == RuleResult::kGenerates;
 }
 
-// The invariants of both modes. Returns the first that is broken.
+// The following functions check the invariants that hold with and without --kyverno-compat. Each
+// returns the first broken invariant, or null.
 const char* BrokenByDeletion(const Situation& s, Decision d) {
   if (s.upkeep != Upkeep::kSynchronized && s.upkeep != Upkeep::kRemoved)
     return "only a synchronized rule deletes";
@@ -89,7 +90,7 @@ const char* Broken(const Situation& s, Decision d) {
 bool Harms(Action action) { return Removes(action) || action == Action::kOverwrite; }
 bool IsOwn(const Situation& s) { return s.owner <= Ownership::kCopy; }
 
-// Rule 4 of docs/holds.md.
+// Checks rule 4 of docs/holds.md, and returns the broken invariant or null.
 const char* BrokenByCompatDeletion(const Situation& s, Decision own, Decision d) {
   if (s.upkeep == Upkeep::kRemoved)
     return s.is_unknown_to_kyverno ? "a doubtful object outlives its rule" : nullptr;
@@ -108,8 +109,8 @@ const char* BrokenByCompatDeletion(const Situation& s, Decision own, Decision d)
   return nullptr;
 }
 
-// The rules of docs/holds.md. `own` is the decision without the flag, and `sure` the one with the
-// flag and without any doubt.
+// Checks the rules of docs/holds.md. `own` is the decision without --kyverno-compat, and `sure` is
+// the decision with that flag and complete evidence.
 const char* BrokenInCompat(const Situation& s, Decision own, Decision sure, Decision d) {
   const bool is_edited = s.history == History::kEdited || s.history == History::kMetadataEdited;
   const bool is_random = s.values != Values::kRepeatable;
@@ -154,7 +155,7 @@ TEST(ObjectDecision, InvariantsHoldInEverySituation) {
     if (const char* broken = Broken(s, own)) FAIL() << broken << ": " << Shown(s);
     Situation compat = s;
     compat.kyverno_compat = true;
-    // Where nothing would happen, the case with the least evidence must do for all.
+    // If neither decision deletes or overwrites, only the case with the least evidence is checked.
     const bool may_act = Harms(own.action) || Harms(sure.action);
     compat.keeps_edits = compat.is_unknown_to_kyverno = !may_act;
     do {
@@ -175,7 +176,7 @@ TEST(ObjectDecision, InvariantsHoldInEverySituation) {
     target.is_released = true;
     EXPECT_EQ(DecideTarget(target).action, is_foreign ? Action::kLeave : Action::kOverwrite);
   }
-  // No invariant holds only because its outcome never occurs.
+  // Every action and reason must have occurred, so that no invariant holds only for lack of a case.
   EXPECT_EQ(actions, (2U << static_cast<unsigned>(Action::kHoldDeletion)) - 1);
   reasons |= 1U << static_cast<unsigned>(Reason::kOtherRole);  // it explains a step of an overwrite
   EXPECT_EQ(reasons, (1U << static_cast<unsigned>(Reason::kCount)) - 1);
@@ -189,7 +190,7 @@ TEST(ObjectDecision, EachReasonHasItsOwnWords) {
   } while (Step(reason));
 }
 
-// The tables of docs/controllers.md and docs/holds.md.
+// Checks the cases in the tables of docs/controllers.md and docs/holds.md.
 TEST(ObjectDecision, DocumentedCases) {
   using enum Action;
   const auto expect = [](const char* name, Action own, Action compat, auto change) {

@@ -24,13 +24,14 @@ bool HasOutputOf(const Value& answer, std::string_view policy) {
   return is_output(answer) || std::ranges::any_of(doc::Items(answer, "items"), is_output);
 }
 
-// The equalities in the `labelSelector` of a list request, for SourceRef::selector.
+// Returns the equality terms in the `labelSelector` of a list request, as JSON for
+// SourceRef::selector.
 std::string EqualitiesOf(const std::string& target, base::Arena& arena) {
   const std::size_t mark = target.find('?');
   if (mark == std::string::npos) return {};
   for (const auto& [option, text] : go::ParseQuery(target.substr(mark + 1))) {
     if (option != "labelSelector") continue;
-    // The API server reads only the first.
+    // The API server reads only the first `labelSelector` parameter.
     const Value selector = match::ParseLabelSelector(text, arena).value_or(Value::EmptyMap());
     const Value labels = doc::MapAt(selector, "matchLabels");
     if (labels.size() == 0) break;

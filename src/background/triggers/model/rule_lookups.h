@@ -37,7 +37,7 @@ struct RuleLookups {
   // trigger's own Namespace, `ns`, does not count. The returned objects live in `arena`.
   static RuleLookups Of(const lookup::Memo& memo, const TriggerRule& rule, std::string_view ns,
                         const ApiResources& served, base::Arena& arena);
-  // Whether the rule has asked for this very object, and has not only found it in a list.
+  // Returns true if the rule has asked for this very object, and has not only found it in a list.
   bool HasReadByName(const doc::Value& object) const;
   // Returns the highest resourceVersion among `objects`, or 0.
   std::int64_t NewestVersion() const;

@@ -68,13 +68,15 @@ enum Cause : unsigned {
   kMatchChanged = 16384,
 };
 
-// Whether a synchronized rule needs a trigger's original request to generate the same again.
+// Returns true if a synchronized rule needs a trigger's original request to generate the same
+// objects again.
 inline bool DependsOnRequest(const TriggerRule& rule) {
   return rule.FollowsStoredTriggers() && (rule.reads_requester || rule.reads_old_object);
 }
 
-// Whether the rule belongs to a GeneratingPolicy that has been edited. The edit may have merged
-// another policy into it. In a ClusterPolicy or Policy, such a merge would add a new rule instead.
+// Returns true if the rule belongs to a GeneratingPolicy that has been edited. The edit may have
+// merged another policy into it. In a ClusterPolicy or Policy, such a merge would add a new rule
+// instead.
 inline bool MayHaveGainedObjects(const TriggerRule& rule) {
   return rule.is_cel() && rule.policy->generation > 1;
 }
@@ -209,25 +211,27 @@ struct RuleTask {
   std::int64_t rule_version = 0;
   MigrationFacts migration = {};
 
-  // Whether the loaded rule with the RuleId `owner` offers the object with this UID to this rule.
+  // Returns true if the loaded rule with the ID `owner` offers the object with this UID to this
+  // rule.
   bool IsOffered(const std::string& owner, std::string_view uid) const {
     return offered != nullptr && owner != rule->id && offered->contains(owner) &&
            offered->at(owner).contains(std::string(uid)) && HasScopeOf(*rule, owner);
   }
-  // Whether this run must leave the object with this UID to the rule with the RuleId `owner`.
+  // Returns true if this run must leave the object with this UID to the rule with the ID `owner`.
   bool IsBarredFrom(const std::string& owner, std::string_view uid) const {
     const auto found = reserved.find(owner);
     return barred_rules.contains(owner) ||
            (found != reserved.end() &&
             (found->second == nullptr || found->second->contains(std::string(uid))));
   }
-  // The hold that any rule has stored for the object with this UID, or null.
+  // Returns the hold that any rule has stored for the object with this UID, or null.
   const UpdateHold* StoredHoldOf(const std::string& uid) const {
     const auto& all = migration.all_held_updates;
     return all != nullptr && all->contains(uid) ? &all->at(uid) : nullptr;
   }
-  // Whether the object proves that the rule has applied to the trigger. Its labels count only if
-  // the rule can generate its kind, because the webhook lets anybody forge them on other kinds.
+  // Returns true if the object proves that the rule has applied to the trigger. Its labels count
+  // only if the rule can generate its kind, because the webhook lets any user forge them on other
+  // kinds.
   bool IsEvidence(const Downstream& object) const {
     return object.is_confirmed ||
            rule->CanGenerate(object.ref.resource->group, object.ref.resource->kind);
@@ -242,7 +246,8 @@ struct RuleTask {
   }
   bool Has(unsigned any_of) const { return (causes & any_of) != 0; }
   bool HasUnsettled(unsigned any_of) const { return Has(any_of & ~settled_causes); }
-  // Whether the run handles a creation, an update or a recorded request, as opposed to a recheck.
+  // Returns true if the run handles a creation, an update or a recorded request, as opposed to a
+  // recheck.
   bool IsFresh() const { return Has(kCreated | kUpdated) || !request.empty(); }
 };
 

@@ -9,18 +9,22 @@ namespace {
 
 using doc::Value;
 
-// For an object that this leader has not seen in sync with this rule and trigger.
+// Returns true if the object seems to have been edited. It is for an object that this leader has
+// not yet seen agree with this rule and trigger.
 bool LooksEdited(const SyncHistory::Inputs& in) {
-  // After a takeover, the controllers have written it last, and only its hold shows the edit.
+  // After a takeover, the controllers have written the object last, and only its stored hold shows
+  // the edit.
   const UpdateHold* hold = in.task.StoredHoldOf(std::string(MetadataField(in.live, "uid")));
   if (!in.is_own && hold != nullptr && hold->is_edit) return true;
   if (in.is_volatile) return in.prediction.HoldsOldEditOf(in.task, in.live);
   if (IsWrittenByOthers(in.live)) return true;
-  // The last leader may have written it from a source that was changing at that moment.
+  // A difference without a trace of an edit does not count, because the last leader may have
+  // written the object from a source that was just changing.
   if (IsOriginal(in.live) && !CanBeEdited(in.live, in.wanted, ObjectPart::kBody) &&
       !CanBeEdited(in.live, in.wanted, ObjectPart::kMetadata))
     return false;
-  // If nothing that it is made from is newer, a difference comes from an edit that removed fields.
+  // If the object is newer than its trigger, source and rule, a difference must come from an edit
+  // that removed fields.
   constexpr unsigned kChanges =
       kCreated | kUpdated | kTriggerChanged | kUpdateRecorded | kSourceChanged | kRuleChanged;
   return in.is_own && in.task.request.empty() && !in.task.Has(kChanges) &&
@@ -57,8 +61,8 @@ Situation::History EditOf(const SyncHistory::Inputs& in, const Fingerprint& sync
   return in.task.Has(kSourceChanged) ? kSourceEdited : kInSync;
 }
 
-// Whether a difference may come from a change that was for Portcullis to carry out, such as one
-// during the pause of a cut-over.
+// Returns true if a difference may come from a change since Portcullis took charge of the rule,
+// such as a change during the pause of a migration.
 bool HasChangedSinceStart(const SyncHistory::Inputs& in) {
   const auto is_newer = [&](const Value& object) {
     return !object.is_null() && LastWriteOf(object).by_anyone > in.task.migration.followed_since;
@@ -68,7 +72,8 @@ bool HasChangedSinceStart(const SyncHistory::Inputs& in) {
          !in.task.request.empty() || is_newer(in.trigger) || is_newer(in.source);
 }
 
-// Anybody can remove the label, so the source must also be newer than what the rule has written.
+// Returns true if `source` has replaced the clone's original source. Any user can remove the label
+// source-uid, so `source` must also be newer than the rule's last write of the clone.
 bool IsNewSourceOf(const Value& clone, const Value& source) {
   return !source.is_null() && MetadataField(source, "uid") != GenerateLabel(clone, "source-uid") &&
          CreationOf(source).seconds >=
@@ -83,7 +88,8 @@ SyncHistory SyncHistory::Of(const Inputs& in) {
   const std::string uid(MetadataField(in.live, "uid"));
   const Fingerprint synced = in.is_own ? LastFingerprint(in.task, in.ref, in.live) : Fingerprint();
   const Situation::History edit = EditOf(in, synced);
-  // The journal says only that this trigger has held something.
+  // The journal may say only that this trigger has held some update, so the update of another
+  // owner's object stays held.
   if (!in.is_own && !in.prediction.FindsHoldsAgain() &&
       (in.task.state.marks.is_behind || in.task.StoredHoldOf(uid) != nullptr))
     return {kUpdateHeld};
@@ -126,7 +132,7 @@ bool IsTakenByUser(const RuleTask& task, const ObjectRef& ref, const Value& live
                               GrantsAccess(ref, live);
   const bool awaits_deletion =
       known->grace || known->is_kept || (task.state.MayHoldDeletionOf(*known) && !may_be_revoked);
-  // A new rule or source shows that there was a time without one.
+  // A new rule or a new source shows that no rule generated the object for some time.
   const bool was_ungenerated = awaits_deletion || task.HasUnsettled(kIntroduced) ||
                                known->is_of_deleted_policy || IsNewSourceOf(live, source);
   return was_ungenerated && HasManifestOfOthers(live) && FieldLayout::Of(live) != layout;

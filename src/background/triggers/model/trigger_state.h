@@ -135,7 +135,7 @@ struct TriggerState {
     const auto found = std::ranges::find(objects, uid, &Downstream::uid);
     return found == objects.end() ? nullptr : &*found;
   }
-  // Whether this leader holds the object's deletion, or an earlier one may have.
+  // Returns true if this leader holds the object's deletion, or an earlier leader may have.
   bool MayHoldDeletionOf(const Downstream& object) const {
     const auto hold = holds.find(object.ref.Key());
     const bool has_outlived_trigger =
@@ -147,7 +147,7 @@ struct TriggerState {
   bool has_journal_entries() const {
     return !request.empty() || !offered_request.empty() || marks != SyncMarks();
   }
-  // Whether a synchronized rule has ever matched the trigger, as far as is known.
+  // Returns true if a synchronized rule has ever matched the trigger, as far as is known.
   bool has_applied() const {
     return !objects.empty() || !contested.empty() || !request.empty() || marks.must_recreate;
   }

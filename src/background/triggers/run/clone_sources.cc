@@ -39,7 +39,8 @@ bool IsOwnSource(const Catalog& catalog, const TriggerRule& rule, const RuleLook
     return MetadataField(read.object, "uid") == MetadataField(live, "uid");
   };
   if (!rule.is_cel() || std::ranges::none_of(lookups.objects, is_it)) return false;
-  // Inline data cannot have these labels, so it is a copy.
+  // A rule's inline data cannot have the label policy-name, so a result with that label is a copy
+  // of `live`.
   if (Owner::Of(live, catalog).rule == rule.id)
     return !GenerateLabel(produced, "policy-name").empty();
   base::Arena arena;

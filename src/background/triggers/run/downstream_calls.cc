@@ -12,7 +12,8 @@ namespace {
 
 using doc::Value;
 
-// Replacing the object could destroy data, such as the volume of a claim.
+// Adds advice to an error about an immutable field. The user must decide, because replacing the
+// object could destroy data, such as the volume of a claim.
 base::Error WithRemedy(base::Error error, bool changes_role) {
   if (error.code == base::ErrorCode::kInvalid &&
       (changes_role || error.message.find("immutable") != std::string::npos))
@@ -22,7 +23,8 @@ base::Error WithRemedy(base::Error error, bool changes_role) {
   return error;
 }
 
-// The managedFields of `live` with Kyverno's Apply entry merged into ours. Null if it has none.
+// Returns the managedFields of `live` with Kyverno's Apply entry merged into ours. Returns null if
+// Kyverno has no such entry, or if the two cannot be merged.
 Value WithKyvernoFieldsAsOurs(const Value& live, base::Arena& arena) {
   const auto stored = doc::Items(MapAt(live, "metadata"), "managedFields");
   std::vector<Value> entries(stored.begin(), stored.end());
@@ -74,8 +76,8 @@ base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& re
   }
   const Value merged = patch::ApplyMergePatch(arena, live, replacement);
   const Value object = !applies ? replacement : writer.plan ? merged : wanted;
-  // Only the API server knows whether the other fields are defaults or were added. A plan cannot
-  // ask it.
+  // If the stored object has all wanted fields, only the API server knows whether its other fields
+  // are defaults or edits. A plan cannot ask the API server.
   const bool is_covered = Covers(before, ContentOf(replacement, arena));
   if (is_covered && writer.plan && (applies || doc::Member(live, "data") == nullptr))
     return Synchronized{false, live};

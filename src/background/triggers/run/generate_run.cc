@@ -64,7 +64,8 @@ base::Result<void> GenerateRun::OnEvaluated() {
   Situation situation = Described(task_.settled_causes);
   situation.result = ResultOfRun(has_failed);
   for (const base::Error& refusal : refusals_) NoteFailure(refusal);
-  // The names of the objects that it keeps may be random too.
+  // A run that keeps its random values ignores the trigger's event, because the names of the
+  // existing objects may be random too.
   if (keeps_values_ && out_.matched) situation.event = Situation::Event::kNone;
   // A result shows that `match` still holds, so the preconditions have turned false.
   if (!out_.matched && !out_.findings.empty() && rule_.has_unsteady_conditions)
@@ -152,8 +153,9 @@ base::Result<void> GenerateRun::Write(const policy::ProducedObject& produced) {
   Situation situation = Described();
   situation.result = Result::kGenerates;
   PC_ASSIGN(situation.owner, Names().Of(ref, live, produced.object));
-  // A request that the rule does not match takes nothing from another trigger. Nor does a failing
-  // trigger take back what it has lost, or two of them would take it from each other forever.
+  // A request that the rule does not match takes no object from another trigger. Nor does a failing
+  // trigger take back an object that it has lost, or two triggers would take it from each other
+  // forever.
   const bool has_had_its_turn = task_.quick_retries_exhausted && Known(live) != nullptr &&
                                 task_.request.empty() && task_.update.empty() &&
                                 !task_.HasUnsettled(kUpdated);
@@ -183,8 +185,9 @@ base::Result<void> GenerateRun::Write(const policy::ProducedObject& produced) {
 
 void GenerateRun::NoteIfRefused(const base::Result<void>& written) {
   if (written.ok()) return;
-  // The only object of a rule replaces an old one only once it exists. And a recorded request stays
-  // in the queue until it has drawn all its random values.
+  // In two cases a failed write fails the whole run. If the rule has only one object, the old one
+  // must stay until its replacement exists. And a recorded request must stay in the queue until all
+  // its random values are written.
   const bool is_needed = rule_.has_one_target || (draws_values_ && !task_.request.empty());
   is_needed ? NoteFailure(written.error()) : refusals_.push_back(written.error());
 }
@@ -237,7 +240,8 @@ base::Result<bool> GenerateRun::DeleteForNewRole(const ObjectRef& ref, const Val
   if (IsTerminating(live))
     return base::Error(base::ErrorCode::kInvalid, "a finalizer delays its deletion");
   PC_TRY(writer_.Create(ref, wanted, {.is_dry_run = true}, arena_));
-  // Only under a free name does the answer show what mutating policies do.
+  // A second dry run uses an unused name, because only then does the response show what mutating
+  // policies do.
   const ObjectRef free{ref.resource, ref.ns, ref.name + "-dry-run"};
   const base::Result<Value> admitted =
       writer_.Create(free, WithMetadata(wanted, "name", Value::String(free.name), arena_),
@@ -281,7 +285,8 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
   if (is_own && Names().IsRestored(live)) {
     out_.unknown_to_kyverno[object.uid] = prediction_.LosesRestored(rule_);
   } else if (is_own && rule_.synchronizes && OwnerOf(live) != owner_) {
-    if (decision.action == Action::kHoldUpdate) {  // after the next write, it looks unedited
+    // The hold is stored first, because the object looks unedited after the next write.
+    if (decision.action == Action::kHoldUpdate) {
       out_.held_updates[object.uid] = HoldAfter(task_, decision, live, source);
       PC_TRY(AwaitMarks(task_.state.marks.held_updates.contains(object.uid)));
       out_.held_updates.erase(object.uid);
@@ -309,7 +314,8 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
       // An object from a backup gets back its own trigger, which only has a new UID.
       if (OwnerOf(live).trigger_uid != owner_.trigger_uid && IsOriginal(live))
         relabelled = ForAnotherTrigger(ref, relabelled);
-      // If its content differs, the watch of downstreams leads to another run.
+      // If the object's content differs from the rule, the watch of generated objects starts
+      // another run.
       PC_TRY(writer_.Update(ref, live, relabelled, {.reason = options.reason}, arena_));
       out_.maybe_created.erase(ref.Key());
       out_.has_taken_over = true;
@@ -325,7 +331,8 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
       options.applies = options.applies && is_whole;
       options.takes_kyverno_fields =
           !Has(kIntroduced) && (situation.IsByTrigger() || Has(kRuleChanged | kSourceChanged));
-      // A later run must not take this write for somebody's edit if its answer is lost.
+      // If the response to this write is lost, a later run must not mistake the write for a user's
+      // edit.
       if (situation.history != History::kEdited) out_.maybe_updated.insert(object.uid);
       PC_ASSIGN(result, Overwrite(ref, live, wanted, options));
       out_.maybe_updated.erase(object.uid);
@@ -364,7 +371,8 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
 
 base::Result<Synchronized> GenerateRun::Overwrite(const ObjectRef& ref, Value live,
                                                   const Value& wanted, const SyncOptions& options) {
-  // Whoever may edit the object may keep it in deletion with a finalizer.
+  // An unknown object that is terminating is not overwritten, because any user who may edit it can
+  // keep it in that state with a finalizer.
   if (IsTerminating(live) && Known(live) == nullptr)
     return Transient(ref.Describe() + " is still being deleted");
   const std::int64_t newest = lookups_.NewestVersion();
@@ -373,14 +381,15 @@ base::Result<Synchronized> GenerateRun::Overwrite(const ObjectRef& ref, Value li
     PC_TRY(CheckPolicyIsCurrent());
     out_.checked_source = newest;
   }
-  // Server-side apply would leave the annotation.
+  // Remove portcullis/overwrite first, because server-side apply would leave that annotation in
+  // place.
   if (IsReleased(live) && rule_.applies) {
     PC_ASSIGN(live, writer_.Update(ref, live, WithoutRelease(live, arena_), {}, arena_));
   }
   return Synchronize(writer_, ref, live, wanted, options, arena_);
 }
 
-// Without the labels, no later leader would find the object.
+// The labels must be restored, because no later leader would find the object without them.
 base::Result<doc::Value> GenerateRun::RestoreLabels(const Situation& situation,
                                                     const Decision& decision, const ObjectRef& ref,
                                                     const Value& live, const Value& wanted) {
@@ -404,10 +413,12 @@ base::Result<void> GenerateRun::MarkTakeover(const Value& live, bool keeps_edits
   if (hold != nullptr) out_.held_updates[uid] = *hold;
   if (!prediction_.HoldsUnfollowedObjects())
     return hold == nullptr ? base::Result<void>() : AwaitMarks(marks.held_updates.contains(uid));
-  // Only fields of other writers count, because this rule may make more fields than the last.
+  // Only the fields of other writers count as edits, because this rule may generate more fields
+  // than the previous one.
   if (hold == nullptr && keeps_edits && CanBeEdited(live, /*wanted=*/live, ObjectPart::kBody))
     out_.held_updates[uid] = {.is_edit = true};
-  // Kyverno would have generated it anew, or would have run this rule for it.
+  // Kyverno knows the object if it would have generated it anew, or would have run this rule for
+  // it.
   const bool is_unknown_to_kyverno =
       !WouldGoWithItsRule(live) && prediction_.LosesTakenOver(Evidence());
   out_.unknown_to_kyverno[uid] = is_unknown_to_kyverno;
@@ -426,7 +437,8 @@ doc::Value GenerateRun::ForAnotherTrigger(const ObjectRef& ref, const Value& rel
                                                             : relabelled;
 }
 
-// Synchronization may just have been switched off, and the watch of policies may lag.
+// The policy is read again, because `synchronize` may just have been turned off, and the watch of
+// policies may lag.
 base::Result<void> GenerateRun::CheckPolicyIsCurrent() {
   if (!is_current_) PC_TRY(CurrentPolicy(writer_.client, *rule_.policy, arena_));
   is_current_ = true;

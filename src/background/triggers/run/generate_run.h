@@ -102,9 +102,10 @@ class GenerateRun final : public RuleEvaluation {
   // Taking `live` over rewrites its labels, after which managedFields no longer show a user's edit.
   // This records such facts as marks first, and returns a transient error until they are stored.
   base::Result<void> MarkTakeover(const Value& live, bool keeps_edits);
-  // Takes an object whose labels are about to name another trigger. A rule with random values keeps
-  // the content of its objects, but an RBAC object must not keep the access of its former trigger.
-  // Unless it is held, it gets the annotation that makes the next run overwrite it.
+  // Prepares an object whose labels are about to name another trigger. A rule with random values
+  // keeps the content of its objects, but an RBAC object must not keep the access of its former
+  // trigger. Unless its update is held, it gets the annotation that makes the next run overwrite
+  // it.
   Value ForAnotherTrigger(const ObjectRef& ref, const Value& relabelled);
   // Fails if the policy in the cluster is no longer the version that this run evaluates.
   base::Result<void> CheckPolicyIsCurrent();
@@ -135,8 +136,9 @@ class GenerateRun final : public RuleEvaluation {
   // Returns what to write over `live`: `wanted`, with the random keys that a Secret must keep.
   base::Result<Value> WithPasswordsKept(const ObjectRef& ref, const Value& live,
                                         const Value& wanted);
-  // Access must be revoked even if the rule keeps its values. So if `live` is a stale RBAC object
-  // or clone, this changes `situation` and `wanted` so that it follows outside its metadata.
+  // Access must be revoked even if the rule keeps its random values. So if `live` is an outdated
+  // RBAC object or clone, this changes `situation` and `wanted` so that all but its metadata is
+  // updated.
   base::Result<void> LetAccessFollow(const ObjectRef& ref, const Value& live, const Value& source,
                                      Situation& situation, Value& wanted);
 
@@ -223,8 +225,8 @@ class GenerateRun final : public RuleEvaluation {
   std::optional<std::map<std::string, TwoResults>> results_;
   // The ObjectRef::Key of each wanted object that this run has found missing.
   std::set<std::string> missing_;
-  // The ApiResource::name of each of those that it has not created, and whose name may be random
-  // or contain the time.
+  // The ApiResource::name of each missing object that the run has not created, and whose name may
+  // be random or contain the time.
   std::multiset<std::string> skipped_;
   // The trigger is gone, so an object may be deleted only if a leader saw it while the trigger
   // existed.

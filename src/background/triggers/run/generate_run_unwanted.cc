@@ -15,7 +15,7 @@ using match::Operation;
 
 base::Result<void> GenerateRun::OnTriggerDeleted(const ObjectRef& trigger, const Value& stored) {
   if (!rule_.synchronizes || rule_.MatchesEvents() || downstreams().empty()) return {};
-  // The watch is about to tell what the trigger was like at its end.
+  // Wait for the watch, which is about to report the deleted trigger's last state.
   if (prediction_.NeedsEvidence() && stored.is_null() && task_.watched_version) return {};
   out_.takes_trigger_for_deleted = true;
   needs_pairing_ = stored.is_null();
@@ -47,7 +47,8 @@ base::Result<void> GenerateRun::ReadTriggerDefinition(const ApiResource& resourc
   return {};
 }
 
-// A trigger that was restored with its CRD has written its own UID into the object's labels since.
+// The object's last write is compared with the CRD's creation. If the trigger was restored with its
+// CRD, the rule has written the new UID into the object's labels since.
 bool GenerateRun::OutlivesTriggerDefinition(const ObjectRef& ref, const Value& live) const {
   return trigger_definition_ && !IsRbac(*ref.resource) &&
          trigger_definition_->WasDeletedSince(
@@ -57,7 +58,8 @@ bool GenerateRun::OutlivesTriggerDefinition(const ObjectRef& ref, const Value& l
 Situation::Result GenerateRun::ResultOfRun(bool has_evaluation_failed) const {
   if (is_excepted_ || is_exempt_ || HasBorrowedRequest()) return Result::kUnknown;
   if (has_evaluation_failed && lookups_.misses_object) return Result::kMissesObject;
-  // A stored object can show that a downstream is obsolete; one request of many cannot.
+  // A stored trigger can show that a generated object is obsolete, but a single request among many
+  // cannot.
   if (out_.error || (!out_.matched && !task_.request.empty()) ||
       request_.operation == Operation::kDelete || !request_.sub_resource.empty())
     return Result::kUnknown;
@@ -97,7 +99,7 @@ base::Result<Situation::Source> GenerateRun::SourceOfUnwanted(const ObjectRef& r
   return is_missing ? Source::kMissing : Source::kPresent;
 }
 
-// Calls that were repeated may have taken seconds, in which the trigger can match again.
+// Repeated API calls may have taken seconds, in which the trigger can have begun to match again.
 base::Result<void> GenerateRun::CheckTriggerIsCurrent() {
   if (stored_trigger_.is_null()) return {};
   PC_ASSIGN(const Value now, writer_.client.Get(trigger_.Path(), arena_));
@@ -121,7 +123,8 @@ base::Result<void> GenerateRun::SettleUnwanted(const Situation& of_run) {
   return result;
 }
 
-// A refused object may be its replacement if names are random, or if each is the rule's only one.
+// A failed write may be a replacement if names are random, or if the rule has one old object and
+// one new one.
 bool GenerateRun::MayBeReplacedByRefused() const {
   return !refusals_.empty() &&
          (draws_values_ || (wanted_.size() == 1 && downstreams().size() == 1));
@@ -137,7 +140,7 @@ base::Result<void> GenerateRun::SettleObject(Situation of_run, const Downstream&
     return {};
   }
   if (known.grace && IsAppliedByOthers(live)) {
-    // Its grace period never ends, and it outlives its trigger.
+    // A user has edited the object, so its grace period never ends, and it outlives its trigger.
     NoteIfEdited(known, live);
     is_kept_for_user_ = true;
     if (of_run.event != Situation::Event::kGone)
@@ -161,7 +164,8 @@ base::Result<void> GenerateRun::SettleObject(Situation of_run, const Downstream&
     out_.objects.push_back(known);
     return {};
   }
-  // What is kept needs no grace period, and once it is kept, its cause is not judged again.
+  // An irreplaceable object needs no grace period. Once it is kept, the reason for its deletion is
+  // not checked again.
   const bool must_keep = MustKeep(known, live);
   const bool is_judged = known.is_kept && (must_keep || out_.takes_trigger_for_deleted);
   situation.history = is_judged ? History::kGraceOver : HistoryOfUnwanted(task_, known, is_dropped);
@@ -226,7 +230,8 @@ bool GenerateRun::MustKeep(Downstream known, const Value& live) const {
   return IsIrreplaceable(known, rule_.is_random && !is_rotated);
 }
 
-// Each object that the run has not created stands for one of the newest that it has not generated.
+// A run that keeps its random values skips some creations. Each skipped object may stand for one of
+// the newest existing objects that the run has not generated.
 bool GenerateRun::MayHaveOtherName(const Downstream& known) const {
   if (!rule_.is_volatile || !out_.matched) return false;
   if (!rule_.is_cel() || !IsIrreplaceable(known, rule_.is_random)) return true;
@@ -238,7 +243,8 @@ bool GenerateRun::MayHaveOtherName(const Downstream& known) const {
   return std::cmp_less(newer, skipped_.count(resource));
 }
 
-// The rule may generate the object again after the prediction has ended.
+// The edit is recorded now, because the rule may generate the object again after the prediction of
+// Kyverno has ended.
 void GenerateRun::NoteIfEdited(const Downstream& known, const Value& live) {
   if (prediction_.KeepsEditOfUnwanted(rule_, known, live) &&
       !task_.state.marks.held_updates.contains(known.uid))
@@ -247,7 +253,8 @@ void GenerateRun::NoteIfEdited(const Downstream& known, const Value& live) {
 
 void GenerateRun::NoteIfLeft(const Situation& situation, const Decision& decision,
                              const Downstream& known, bool may_have_other_name) {
-  // A random name differs in each run, and "if it does not exist yet" is meant to turn false.
+  // Two cases are not listed: a random name differs in each run, and a condition such as "if it
+  // does not exist yet" is meant to turn false.
   if (decision.action != Action::kLeave || may_have_other_name ||
       situation.result == Result::kNoMatchByOwnOutput)
     return;
@@ -296,7 +303,8 @@ bool GenerateRun::HasNewerNamespace(const Value& downstream) const {
 
 base::Result<void> GenerateRun::CarryOut(const Decision& decision, const Downstream& known,
                                          const Value& live) {
-  // A hold or a grace period would outlast the change of the trigger that has caused it.
+  // Wait for the watch. A hold or a grace period that began now would outlast the change of the
+  // trigger that has caused it.
   if (is_ahead_of_watch_ &&
       (decision.action == Action::kHoldDeletion || decision.action == Action::kDeleteAfterGrace))
     return Transient("the watch has not reported the last change of the trigger");
@@ -306,7 +314,8 @@ base::Result<void> GenerateRun::CarryOut(const Decision& decision, const Downstr
   if (decision.action == Action::kDeleteAfterGrace)
     out_.obsolete.emplace_back(known, decision.reason);
   if (decision.action != Action::kDelete && decision.action != Action::kHandOver) return {};
-  // A manifest can also remove the label that shows a clone.
+  // The rule's form is checked too, because an applied manifest can remove the label that marks a
+  // clone.
   const bool is_clone =
       known.was_clone || (rule_.has_sources && !rule_.is_cel() && !rule_.has_loops);
   if (decision.action == Action::kDelete && !is_clone &&
@@ -316,8 +325,9 @@ base::Result<void> GenerateRun::CarryOut(const Decision& decision, const Downstr
     return {};
   }
   const bool is_kept = decision.action == Action::kDelete && MustKeep(known, live);
-  // Without its source, no trigger generates a clone. And the heir of a kept object can be found by
-  // a later run, whose retry draws no random names.
+  // The deletion waits until older triggers have been checked, with two exceptions. Without its
+  // source, no trigger generates a clone. And a kept object can find its new trigger in a later
+  // run, whose retry draws no random names.
   if (known.may_have_unknown_heir && decision.action == Action::kDelete &&
       decision.reason != Reason::kSourceMissing && !(is_kept && draws_values_)) {
     out_.awaits_heirs = true;

@@ -32,17 +32,17 @@ bool GenerateRun::IsMatchedUpdate() const {
 bool GenerateRun::CallsForNewValues() const {
   if (Has(kSourceChanged | kRuleChanged)) return true;
   if (!IsCreation()) return !task_.request.empty() || IsMatchedUpdate();
-  // Kyverno may have handled it during a cut-over, or a leader before it crashed. If they did not
-  // finish, all objects get new values, because they may share them.
+  // Kyverno may have handled the creation during a migration, or a leader before it crashed. If
+  // objects are missing, all objects get new values, because they may share them.
   const auto is_its = [this](const policy::ProducedObject& one) { return rule_.Owns(one.rule); };
   return std::cmp_greater(std::ranges::count_if(answer_.produced, is_its),
                           std::max<std::size_t>(downstreams().size(), 1));
 }
 
-// If only irreplaceable objects are left, the others went while the rule did not apply. Clones may
-// be among them, because they outlive their policy too.
+// If only irreplaceable objects are left, the others were deleted while the rule did not apply.
+// Clones may be left too, because they also outlive their policy.
 bool GenerateRun::MayAdd(const Downstream& missing) const {
-  // A policy that returns finds its Secrets even if it only uses the time.
+  // A recreated policy treats its old Secrets as irreplaceable, even if it only uses the time.
   const bool has_returned = Has(kIntroduced);
   const auto is_irreplaceable = [&](const Downstream& one) {
     return IsIrreplaceable(one, rule_.is_random || has_returned);
@@ -53,7 +53,8 @@ bool GenerateRun::MayAdd(const Downstream& missing) const {
   const bool has_kept = std::ranges::any_of(downstreams(), is_irreplaceable);
   if (has_kept && std::ranges::all_of(downstreams(), has_stayed))
     return generates_all_ || !is_irreplaceable(missing);
-  // An earlier attempt may have brought back only some, because a write failed or a name was taken.
+  // An earlier attempt may have recreated only some objects, because a write failed or a name was
+  // taken.
   const bool has_failed = has_kept && task_.settled_causes != 0;
   return generates_all_ && (has_failed || task_.state.contested.contains(missing.ref.Key()));
 }
@@ -139,7 +140,8 @@ base::Result<doc::Value> GenerateRun::WithPasswordsKept(const ObjectRef& ref, co
 base::Result<void> GenerateRun::LetAccessFollow(const ObjectRef& ref, const Value& live,
                                                 const Value& source, Situation& situation,
                                                 Value& wanted) {
-  // Otherwise a binding could come to name an account that is never created.
+  // The rule's names must be stable, or a binding could come to name a ServiceAccount that is never
+  // created.
   if (!(generates_all_ || access_follows_) || !GrantsAccess(ref, wanted)) return {};
   const Decision decision = Decide(situation);
   const bool restores_metadata = decision.action == Action::kRestoreMetadata;

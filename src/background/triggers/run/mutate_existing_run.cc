@@ -32,7 +32,8 @@ class MutateExistingRun final : public RuleEvaluation {
     if (is_exempt_ && view_.filter != nullptr &&
         view_.filter->ExemptsResource(RequestFor(*trigger.resource, stored)))
       return false;
-    // Otherwise the rule is evaluated only for the operation that has happened.
+    // In these cases the rule is evaluated only for the operation that has happened, so Kyverno
+    // would match too.
     if (rule_.is_cel() || !Has(kExisting)) return true;
     const auto matches = [&](Operation operation) -> base::Result<bool> {
       PC_TRY(RunEngine(RequestFor(*trigger.resource, stored, operation),
@@ -48,8 +49,8 @@ class MutateExistingRun final : public RuleEvaluation {
       if (is_matched) return true;
     }
     if (!rule_.runs_in_background) return false;
-    // Without a request Kyverno has no operation. CONNECT stands for that: no stored object gets
-    // one.
+    // Without a request, Kyverno has no operation. CONNECT stands for that case, because no stored
+    // object gets a CONNECT request.
     return matches(Operation::kConnect);
   }
 
@@ -86,7 +87,8 @@ class MutateExistingRun final : public RuleEvaluation {
     if (IsNamesakeOfDeleted(target)) return {};
     if (!produced.is_unchanged && !mutated_.contains(target.uid)) {
       Value live = object;
-      // The patch may have changed the labels. The writer refuses a tenant's other namespaces.
+      // The target is read again, because the patch may have changed its labels. Targets outside a
+      // namespaced policy's namespace are not read, since the writer refuses them.
       if (writer_.tenant.empty() ? writer_.plan != nullptr : target.ref.ns == writer_.tenant) {
         PC_ASSIGN(live, writer_.client.Get(target.ref.Path(), arena));
       }
@@ -95,7 +97,8 @@ class MutateExistingRun final : public RuleEvaluation {
       situation.is_of_cluster_policy =
           !writer_.tenant.empty() && IsOfClusterPolicy(live) && MayBeOriginal(live);
       situation.is_released = IsReleased(object);
-      // Only a request that would have ended the hold before the switch ends it afterwards.
+      // After --predict-kyverno=false, a hold is ended only by a request that would have ended it
+      // before.
       const bool ends_hold = IsFresh() && !situation.is_unlisted && !may_be_exempt_;
       const bool may_be_held = task_.migration.holds_targets_until != 0 &&
                                target.created <= task_.migration.holds_targets_until;
@@ -113,7 +116,7 @@ class MutateExistingRun final : public RuleEvaluation {
                             {"reason", Explain(decision.reason)}});
       if (decision.action != Action::kOverwrite) return {};
       object = WithoutRelease(object, arena);
-      // It has the UID and resourceVersion of what the rule has read.
+      // `object` still has the UID and resourceVersion that the rule has read.
       if (!writer_.plan) live = object;
       if (!writer_.plan && produced.subresource == "scale") {
         object = MapWithoutUnset(

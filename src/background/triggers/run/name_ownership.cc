@@ -65,17 +65,19 @@ base::Result<Situation::Owner> NameOwnership::Of(const ObjectRef& ref, const Val
   if (task.IsBarredFrom(owner.rule, MetadataField(live, "uid")) && !IsKnown(live))
     return Ownership::kForeign;
   PC_ASSIGN(const bool is_adoptable, IsAdoptable(ref, live));
-  // Without `synchronize`, the rule would never correct what such an object grants.
+  // Without `synchronize`, the rule would never correct what such an RBAC object grants, so it does
+  // not take the object over.
   if (is_adoptable && !task.rule->synchronizes && IsRbac(*ref.resource) &&
       (ChangesRole(ref, live, produced) || !HasScopeOf(*task.rule, owner.rule)))
     return Ownership::kForeign;
-  // A shared object would name another requester, so the trigger in its labels gets the first turn.
+  // With another trigger's request, a shared object would name another user. So the trigger in its
+  // labels gets to take it over first.
   if (is_adoptable && DependsOnRequest(*task.rule) && task.request.empty() && !task.is_searched &&
       owner.rule != claimant.rule && owner.trigger_uid != claimant.trigger_uid)
     return Ownership::kOtherTrigger;
   if (is_adoptable) return Ownership::kAdoptable;
   if (IsOwnSource(*view.catalog, *task.rule, lookups, live, produced)) return Ownership::kSource;
-  // An edit may have removed or changed its labels.
+  // A user's edit may have removed or changed the object's labels.
   const bool is_relabelled =
       IsKnown(live) && (owner.rule != task.rule->id || task.Has(kObjectEdited));
   if (owner == claimant || is_relabelled || IsRestored(live)) return Ownership::kOwn;
@@ -89,10 +91,11 @@ base::Result<Situation::Owner> NameOwnership::Of(const ObjectRef& ref, const Val
   // The policies of this job may be older than the rule that has just taken the object over.
   if (is_abandoned && !HasScopeOf(*task.rule, owner.rule) && !IsGoneNow(writer.client, owner.rule))
     return Ownership::kForeign;
-  // A rule that was being renamed has just run for the same creation.
+  // If a rule is being renamed, it may just have run under its old name for the same creation.
   const bool is_same_run = is_creation && owner.trigger_uid == claimant.trigger_uid;
   if (is_abandoned && is_same_run && !IsTerminating(live)) return Ownership::kAdoptable;
-  // The annotation ends this trigger's hold of the object, with or without the prediction.
+  // The annotation portcullis/overwrite ends this trigger's hold of the object, whether or not
+  // Kyverno is predicted.
   if (is_abandoned && IsReleased(live) && task.state.marks.is_behind)
     return Ownership::kLostTrigger;
   return is_abandoned ? Ownership::kAbandoned : Ownership::kForeign;

@@ -23,7 +23,7 @@ std::string KeepCommand(const ObjectRef& object) {
 
 std::string DetailOf(const Hold& hold) {
   const Reason reason = hold.decision.reason;
-  // These follow from the rules of the flag, whatever Kyverno would do.
+  // These holds follow from the rules of --kyverno-compat, whatever Kyverno would do.
   if (reason == Reason::kDifferedFirst || reason == Reason::kEditWithOperations ||
       reason == Reason::kEditOfRandomValues || reason == Reason::kNeedsNewValues)
     return std::string(Explain(reason));

@@ -58,7 +58,7 @@ base::Result<RecordedUpdate> RecordedUpdate::Evaluate(ClusterClient& client, con
   base::Arena arena;
   PC_ASSIGN(const doc::Value parsed, json::Parse(request, arena));
   PC_ASSIGN(match::AdmissionRequest update, engine::ReadRequest(parsed));
-  // Its lookups must not count as sources of the rule.
+  // A separate evaluator is used, because these lookups must not count as sources of the rule.
   Evaluator evaluator(client, view, Evaluator::Use::kWrite);
   PC_ASSIGN(const GeneratedNames after, NamesGeneratedFor(evaluator, rule, update));
   RecordedUpdate out;

@@ -23,7 +23,7 @@ base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& ob
       out_.left_behind[one.uid] = Reason::kNoLongerGenerated;
   };
   if (task_.request.empty()) {
-    // The watch's event about the deletion has an item of its own.
+    // The deletion is left to the watch event, which has its own item in the queue.
     if (object.is_null() && !task_.update.empty()) return {};
     if (object.is_null()) return OnTriggerDeleted(trigger, object);
     is_ahead_of_watch_ =
@@ -42,7 +42,8 @@ base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& ob
     }
     may_miss_trigger_ = prediction_.MayIgnoreChangeOf(*trigger.resource, object, is_exempt_);
     PC_TRY(OnTriggerRead(trigger, object));
-    // Only this leader will know whether a rule has deleted such a trigger.
+    // The trigger is itself a generated object. If it is deleted, only this leader will know
+    // whether a rule did that.
     out_.falls_behind = !downstreams().empty() && !GenerateLabel(object, "policy-name").empty();
   }
   PC_ASSIGN(const bool is_known, Evaluate(trigger, object));
@@ -87,7 +88,8 @@ base::Result<bool> RuleEvaluation::SawDeletion(const ObjectRef& trigger, const V
   if (last.is_null() ||
       (rule_.skips_own_requests && writer_.own != nullptr && writer_.own->HasDeleted(uid)))
     return false;
-  // A classic rule looks for such a trigger in vain (pkg/background/common/resource.go).
+  // A classic rule in Kyverno fails to find a deleted trigger that was itself a generated object
+  // (pkg/background/common/resource.go).
   if (!rule_.is_cel() && stored.is_null() && !GenerateLabel(last, "policy-name").empty())
     return false;
   PC_ASSIGN(const bool may_be_missed, MayBeMissed(*trigger.resource, last));
@@ -105,7 +107,7 @@ base::Result<bool> RuleEvaluation::MayMissObject(const ObjectRef& ref, const Val
   PC_ASSIGN(const bool may_miss_edit, MayBeMissed(*ref.resource, live));
   const std::string_view ns = GenerateLabel(live, "source-namespace");
   if (may_miss_edit || ns.empty()) return may_miss_edit;
-  // The clone stands for its source.
+  // The clone, moved to the source's namespace, stands in for its source.
   return MayBeMissed(*ref.resource, WithMetadata(live, "namespace", Value::String(ns), arena_));
 }
 
@@ -210,7 +212,7 @@ base::Result<bool> RuleEvaluation::Evaluate(const ObjectRef& trigger, const Valu
   if (!task_.without_request.empty()) PC_TRY(FindLikelyObjects(trigger, object));
   if (!task_.predecessors.empty()) {
     PC_TRY(ChoosePredecessor(object));
-    // None fits, so only generateExisting can still make the rule apply.
+    // No predecessor's request fits, so only generateExisting can still make the rule apply.
     if (!Has(kExisting) || out_.error) return false;
     out_.matched = is_excepted_ = false;
   }
@@ -245,13 +247,15 @@ base::Result<bool> RuleEvaluation::Evaluate(const ObjectRef& trigger, const Valu
     return {};
   };
   PC_TRY(evaluate(as_created, as_updated));
-  // A request that is not known to have happened creates nothing, but it explains what exists.
+  // A request that is not known to have happened creates no object, but it may show that existing
+  // objects belong to this trigger.
   const bool may_inherit = !as_created && (Has(kInherits) || !task_.state.contested.empty());
   if (!out_.matched && (has_downstreams || may_inherit || (!as_created && !as_updated))) {
     only_adopts_ = true;
     PC_TRY(evaluate(!as_created, !as_updated));
   }
-  // Its downstreams may stem from a request that no stored object stands for.
+  // Without a match, the result may be unknown: the rule's objects may come from a request that no
+  // stored object stands for.
   return out_.matched || (!rule_.MatchesEvents() && (rule_.on_create || !out_.findings.empty()));
 }
 

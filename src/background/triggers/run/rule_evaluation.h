@@ -75,7 +75,8 @@ class RuleEvaluation {
   }
   // Returns the objects that a synchronized rule has generated for this trigger in earlier runs.
   const std::vector<Downstream>& downstreams() const { return task_.state.objects; }
-  // Whether a watch has shown the deletion of the trigger, and Kyverno would have acted on it.
+  // Returns true if a watch has shown the deletion of the trigger, and Kyverno would have acted on
+  // it.
   base::Result<bool> SawDeletion(const ObjectRef& trigger, const doc::Value& stored,
                                  const std::string& uid);
   // Returns whether Kyverno may ignore a request about `object`, because of an excluded user or a

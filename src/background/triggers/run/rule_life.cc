@@ -27,7 +27,8 @@ base::Result<ObjectRef> PolicyOf(ClusterClient& client, std::string_view id,
   return ObjectRef{std::move(resource), key.ns, key.name};
 }
 
-// Takes the settings of the rule from a version of its policy. False: that has no such rule.
+// Copies the rule's settings from a version of its policy into `record`. Returns false if that
+// version has no such rule.
 bool ReadSettings(const Value& policy, const std::string& id, RuleRecord& record) {
   for (const TriggerRule& rule : ReadTriggerRules(policy)) {
     if (rule.id != id) continue;
@@ -35,8 +36,8 @@ bool ReadSettings(const Value& policy, const std::string& id, RuleRecord& record
     record.clones_list = rule.clones_list;
     // The rule may have generated passwords before any leader stored its digest.
     if (record.content_digest == 0 && rule.is_random) record.content_digest = rule.content_digest;
-    // The objects of a `clone` stay, so its end needs no permission. If the rule has made others
-    // before an edit, they are listed.
+    // The objects of a `clone` stay when the rule is removed, so that needs no permission. If the
+    // rule generated other objects before an edit, they are listed for the user.
     record.lists_objects =
         record.deletes && !rule.is_cel() && rule.has_sources && rule.has_one_target;
     record.deletes = record.deletes && !record.lists_objects;
@@ -48,8 +49,8 @@ bool ReadSettings(const Value& policy, const std::string& id, RuleRecord& record
   return false;
 }
 
-// Whether a watch event gives the policy as it is now. The API server ends a watch on time,
-// whatever it has not sent yet.
+// Returns true if the watch event shows the policy as it is now. That must be checked, because the
+// API server ends a watch at its timeout even if events are unsent.
 bool LeadsTo(const Value& event, const Value& policy) {
   if (policy.is_null()) return event.StringAt("type") == "DELETED";
   const Value seen = MapAt(event, "object");
@@ -58,7 +59,8 @@ bool LeadsTo(const Value& event, const Value& policy) {
              IntegerAt(policy, {"metadata", "generation"});
 }
 
-// Deleting the CRD, as uninstalling Kyverno does, deletes all policies.
+// Fails if the policy's CRD was deleted. That happens when Kyverno is uninstalled, and deletes all
+// policies.
 base::Result<void> CheckDefinition(ClusterClient& client, const ObjectRef& policy,
                                    const RuleRecord& record) {
   PC_ASSIGN(const Definition crd, Definition::Read(client, policy.resource->name()));
@@ -67,7 +69,8 @@ base::Result<void> CheckDefinition(ClusterClient& client, const ObjectRef& polic
   return {};
 }
 
-// At the end of the grace period, if the object is an original whose trigger is known.
+// Returns the situation of a removed rule's object at the end of the grace period. It assumes that
+// the object is no copy, and that its trigger is known.
 Situation AfterRemoval(const std::string& id, const RuleRecord& record, const Remnant& remnant,
                        const PolicyView& view) {
   const bool is_cel = RuleKindOf(PolicyKey::OfRule(id).kind) == RuleKind::kCel;
@@ -85,7 +88,7 @@ Situation AfterRemoval(const std::string& id, const RuleRecord& record, const Re
   return out;
 }
 
-// Whether it is an RBAC object, and the API server says that its trigger is gone.
+// Returns true if the object is an RBAC object, and the API server says that its trigger is gone.
 base::Result<bool> IsRevoked(ClusterClient& client, const ObjectRef& ref, const Value& object) {
   if (!IsRbac(*ref.resource)) return false;
   PC_ASSIGN(const std::optional<ObjectRef> trigger,
@@ -93,7 +96,8 @@ base::Result<bool> IsRevoked(ClusterClient& client, const ObjectRef& ref, const 
   return trigger && trigger->name.empty();
 }
 
-// Adds what only the object and its trigger can tell, and deletes it if that is the decision.
+// Completes `situation` with what only the object and its trigger can tell, and deletes the object
+// if Decide says so.
 base::Result<void> SettleRemnant(const Writer& writer, const std::string& id,
                                  const RuleRecord& record, const Value& object,
                                  const Remnant& known, Situation situation) {
@@ -183,7 +187,8 @@ base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, cons
 }
 
 Remnant Remnant::Of(const Downstream& object, const TriggerState& state, const RuleRecord& record) {
-  // The others stay in any case, so there is no deletion to hold.
+  // Copies, and objects over which a user has applied a manifest, stay in any case. So they have no
+  // deletion to hold.
   const bool can_go = !object.is_copy && !state.marks.applied.contains(object.uid);
   Remnant out{object, can_go && state.MayHoldDeletionOf(object)};
   out.is_applied = object.is_applied || state.marks.applied.contains(object.uid);
@@ -245,11 +250,12 @@ base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
     const auto is_of_resource = [&](const auto& item) {
       return item.second.ref.resource->name() == resource->name();
     };
-    // A kind in which the rule is not known to have objects must not keep it from ending.
+    // A failure to list a kind is ignored if the rule is not known to have objects of it, so that
+    // the removal can finish.
     if (!listed.ok() && !record.paired.contains(resource->name()) &&
         std::ranges::none_of(known, is_of_resource))
       continue;
-    // Discovery has not caught up with a change of versions yet.
+    // kNotFound is transient here: discovery has not caught up with a change of API versions yet.
     if (!listed.ok())
       failure = listed.error().code == base::ErrorCode::kNotFound
                     ? Transient(listed.error().message)

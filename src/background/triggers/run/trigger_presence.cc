@@ -20,7 +20,7 @@ base::Result<Presence> PresenceOf(ClusterClient& client, const std::string& requ
   if ((!is_deletion || is_namespace) && !uid.empty() && trigger.resource->is_stored &&
       trigger.is_valid()) {
     const base::Result<doc::Value> live = client.Get(trigger.Path(), arena);
-    // With kNotFound, its kind is no longer served, which may be so for only a moment.
+    // kNotFound means that the trigger's kind is not served, which may be so for only a moment.
     if (!live.ok() && live.error().code != base::ErrorCode::kNotFound) return live.error();
     if (live.ok() && live->is_null()) {
       out = Presence::kGone;
@@ -38,7 +38,8 @@ base::Result<Presence> PresenceOf(ClusterClient& client, const std::string& requ
       CreationOf(recorded.old_object.is_null() ? recorded.object : recorded.old_object);
   const std::int64_t younger_by =
       CreationOf(space).seconds - (object.seconds != 0 ? object.seconds : queued);
-  // The clocks of API servers differ. A namespace that was stored before the object is its own.
+  // The clocks of API servers differ, so a namespace that seems slightly younger still counts as
+  // the object's own if its resourceVersion is older.
   constexpr std::int64_t kMaxSkew = 5;
   const bool is_skew = younger_by <= kMaxSkew && CreationOf(space).version < object.version;
   return younger_by > 0 && !is_skew ? Presence::kReplaced : out;
