@@ -122,7 +122,9 @@ class Flags(Scenario):
         self.write("pod.yaml", pod())
         self.assertEqual(self.cli("jp query -i=pod.yaml -u=true metadata.name", 0).splitlines()[-1], "web")
         self.cli("apply policy.yaml -r=pod.yaml -t=true", 0, "POLICY")
-        self.cli("apply policy.yaml -r=pod.yaml -t=false", 0, absent="POLICY")
+        for off in ("false", "False", "0"):
+            self.cli(f"apply policy.yaml -r=pod.yaml -t={off}", 0, absent="POLICY")
+        self.cli("apply policy.yaml -r=pod.yaml -t=maybe", 2, "--table")
 
 
 class Manual(Scenario):

@@ -110,8 +110,9 @@ std::vector<std::string> ForParser(const Command& command, const std::vector<std
       out.push_back(word);
     } else if (!flag->is_switch()) {
       out.push_back(word.substr(0, 2) + word.substr(3));
-    } else if (word.substr(3) != "false") {
-      out.push_back(word.substr(0, 2));
+    } else {
+      // CLI11 reads the value of a switch only after its long name, which comes last.
+      out.push_back(flag->names.back() + word.substr(2));
     }
   }
   std::ranges::reverse(out);
