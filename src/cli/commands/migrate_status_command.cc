@@ -341,7 +341,8 @@ int RunMigrateStatus(const Args& args) {
       found.kyverno[migrate::Component::kBackground]->replicas() == 0) {
     const migrate::Survey* survey = site.Survey(found);
     if (survey == nullptr) return kExitInput;
-    verdict->obstacles = migrate::RollbackObstacles(*survey);
+    const std::vector<std::string> risks = migrate::RollbackObstacles(*survey);
+    verdict->obstacles.insert(verdict->obstacles.end(), risks.begin(), risks.end());
   }
   if (const auto added = AddOpenDecisions(args, site.cluster().client(), *verdict); !added.ok()) {
     sink.Error(added.error());
