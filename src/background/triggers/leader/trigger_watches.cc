@@ -14,7 +14,7 @@ TriggerWatches::TriggerWatches(Environment& env, std::function<void(const Change
       changed_(std::move(changed)),
       synced_(std::move(synced)),
       release_(env.loop(), [this] {
-        for (Change& change : std::exchange(held_, {})) Tell(std::move(change));
+        for (Change& change : std::exchange(held_, {})) ReportChange(std::move(change));
       }) {}
 
 void TriggerWatches::Want(const std::map<std::string, ResourcePtr>& resources) {
@@ -69,10 +69,10 @@ void TriggerWatches::OnEvent(Watched& watched, const Informer::Key& key, const T
                std::min(std::max(after->written.by_anyone, after->created.seconds), NowSeconds())),
       std::max(watched.latest.version, after->created.version)};
   if (watched.informer->is_synced() && (!is_same || before->content != after->content))
-    Tell({is_same ? Change::Type::kUpdated : Change::Type::kCreated, ref, *after});
+    ReportChange({is_same ? Change::Type::kUpdated : Change::Type::kCreated, ref, *after});
 }
 
-void TriggerWatches::Tell(Change change) {
+void TriggerWatches::ReportChange(Change change) {
   const std::optional<bool> is_own =
       env_.own_writes.Contains(change.object.Key(), change.trigger.created.version);
   if (!is_own) {

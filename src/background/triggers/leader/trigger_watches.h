@@ -99,7 +99,7 @@ class TriggerWatches {
                const Trigger* after);
   // Sets `change.is_own` and reports the change, or puts it into `held_` if `is_own` is not known
   // yet.
-  void Tell(Change change);
+  void ReportChange(Change change);
 
   Environment& env_;
   const std::function<void(const Change&)> changed_;
