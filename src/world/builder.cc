@@ -7,10 +7,13 @@
 #include "apiserver/rbac.h"
 #include "doc/edit.h"
 #include "doc/path.h"
+#include "input/source_names.h"
 #include "world/content_hash.h"
+#include "world/environment_names.h"
 #include "world/kyverno_context.h"
 #include "world/load_hints.h"
 #include "world/lookups.h"
+#include "world/places.h"
 #include "world/policy_notes.h"
 #include "world/scopes.h"
 
@@ -43,6 +46,23 @@ base::SourceSpan SpanOf(const Document& document) {
   return document.source.text().empty() ? base::SourceSpan() : document.Locate({});
 }
 
+// Returns false if no limit can belong to another environment than a manifest. The run then needs
+// no view for each file, which takes time.
+bool MayNameSeveralEnvironments(const std::set<std::string>& limit_files,
+                                const std::vector<input::DocumentStream*>& streams) {
+  std::set<std::string_view> names;
+  for (const std::string& file : limit_files) AddEnvironmentsOfPath(AbsoluteSource(file), names);
+  if (names.empty()) return false;
+  AddEnvironmentsOfPath(AbsoluteName("."), names);
+  for (const input::DocumentStream* stream : streams) {
+    for (const input::InputFile& file : stream->files()) {
+      if (file.path == "-") return true;  // its documents may name their own files
+      AddEnvironmentsOfPath(input::RenderedSource(file.path), names);
+    }
+  }
+  return names.size() > 1;
+}
+
 }  // namespace
 
 // What a snapshot owns.
@@ -69,6 +89,7 @@ struct Builder::State {
   ContentHash kinds;                                // of the CustomResourceDefinitions alone
   std::string folder = ".";                         // of the document that names files
   std::map<std::string_view, Document> given_crds;  // not under test; valid until Build
+  std::set<std::string> limit_files;                // the files with LimitRanges or ResourceQuotas
 };
 
 Builder::Builder(Options options) : options_(std::move(options)), policies_(options_.known) {
@@ -142,7 +163,7 @@ void Builder::AddObject(const Value& object, Given given) {
 void Builder::AddParam(const Document& document) {
   // Kyverno's command line does not tell directories apart.
   if (IsLimitKind(document.api_version, document.kind) && !options_.lenient)
-    objects_.AddLimit(document.file);
+    state_->limit_files.emplace(document.file);
   state_->params.Add(Stored(document.root), SpanOf(document));
 }
 
@@ -525,6 +546,9 @@ std::shared_ptr<const engine::Snapshot> Builder::Build() {
     }
   }
   KeepResourcesThatPoliciesRead();
+  if (MayNameSeveralEnvironments(state_->limit_files, streams_)) {
+    for (const std::string& file : state_->limit_files) objects_.AddLimit(file);
+  }
   objects_.Finish();
   ReportCollected();
   CheckRules(*out->policies);

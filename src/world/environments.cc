@@ -3,26 +3,11 @@
 #include <algorithm>
 
 #include "world/content_hash.h"
+#include "world/environment_names.h"
 #include "world/places.h"
 
 namespace portcullis::world {
 namespace {
-
-// What people call the folders and files of their environments, each with its usual name.
-constexpr std::pair<std::string_view, std::string_view> kNames[] = {
-    {"dev", "dev"},         {"develop", "dev"},     {"development", "dev"}, {"test", "test"},
-    {"testing", "test"},    {"qa", "qa"},           {"uat", "uat"},         {"int", "int"},
-    {"integration", "int"}, {"stage", "staging"},   {"staging", "staging"}, {"stg", "staging"},
-    {"preprod", "preprod"}, {"sandbox", "sandbox"}, {"prd", "prod"},        {"prod", "prod"},
-    {"production", "prod"}, {"live", "prod"}};
-
-// Returns the environment that the whole word names, or an empty string.
-std::string_view EnvironmentNamed(std::string_view word) {
-  for (const auto& [name, usual] : kNames) {
-    if (name == word) return usual;
-  }
-  return {};
-}
 
 // Returns the environment that the first directory of a relative path names, or an empty string.
 std::string_view EnvironmentOfFirstDirectory(std::string_view path) {
