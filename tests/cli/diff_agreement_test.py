@@ -210,7 +210,7 @@ class Sides(Scenario):
         self.write("portcullis.yaml", CONFIG | {"failOn": ["remote-charts", "missing-schemas"]})
         self.cli("diff --since HEAD", 0)
         self.write("apps/queue.yaml", application(size=2))
-        self.write("apps/custom.yaml", queue | {"size": 2})
+        self.write("apps/custom.yaml", queue | {"speed": 2})
         cases = [
             ({"failOn": ["remote-charts"]}, 3),
             ({"failOn": ["remote-charts"], "strict": True}, 3),

@@ -35,6 +35,14 @@ base::Result<std::string> WriteGitDirectory(const std::string& repository,
   return git_directory;
 }
 
+// Runs Git in `directory` with the index of the checkout `tree`. That index must stay whole: to
+// make it sparse, Git would download every file that a partial clone lacks.
+base::Result<std::string> RunGitOnIndexOf(const std::string& tree, const std::string& directory,
+                                          std::vector<std::string> words) {
+  words.insert(words.begin(), {"-c", "core.splitIndex=false", "-c", "index.sparse=false"});
+  return RunGit(directory, std::move(words), {"GIT_INDEX_FILE=" + tree + "/.git/index"});
+}
+
 // Returns the relative paths that the index marks as absent from the working tree.
 base::Result<PathSet> SkippedEntriesOf(const std::string& tree,
                                        std::vector<std::string> environment) {
@@ -72,18 +80,18 @@ PathSet EntriesOutsideSparsePatterns(const std::string& repository,
   return is_applied ? SkippedEntriesOf(tree, environment).value_or({}) : PathSet();
 }
 
-// Writes the files of the tree's index, except the `omitted` ones. `index` is the variable that
-// selects that index. Git runs in the repository, where its filters find their keys.
+// Writes the files of the tree's index, except the `omitted` ones. Git runs in the repository,
+// where its filters find their keys.
 base::Result<void> WriteEntries(const std::string& repository, const std::string& tree,
-                                const std::string& index, const PathSet& omitted) {
+                                const PathSet& omitted) {
   constexpr std::size_t kMostArgumentBytes = std::size_t{64} << 10;
   const auto write = [&](std::vector<std::string> words) -> base::Result<void> {
     words.insert(words.begin(), {"checkout-index", "--prefix=" + tree + "/"});
-    PC_TRY(RunGit(repository, std::move(words), {index}));
+    PC_TRY(RunGitOnIndexOf(tree, repository, std::move(words)));
     return {};
   };
   if (omitted.empty()) return write({"--all"});
-  PC_ASSIGN(const std::string names, RunGit(repository, {"ls-files", "-z"}, {index}));
+  PC_ASSIGN(const std::string names, RunGitOnIndexOf(tree, repository, {"ls-files", "-z"}));
   std::vector<std::string> batch = {"--"};
   std::size_t bytes = 0;
   for (const std::string_view name : Split(names, '\0')) {
@@ -165,16 +173,13 @@ base::Result<void> Checkout::Open(const std::string& revision, const std::string
 base::Result<void> Checkout::Export(const std::string& repository, const std::string& commit) {
   const std::string tree = prefix_ + repository;
   PC_ASSIGN(const std::string git_directory, WriteGitDirectory(repository, tree));
-  const std::string index = "GIT_INDEX_FILE=" + tree + "/.git/index";
-  PC_TRY(RunGit(repository,
-                {"-c", "core.splitIndex=false", "-c", "index.sparse=false", "read-tree", commit},
-                {index}));
+  PC_TRY(RunGitOnIndexOf(tree, repository, {"read-tree", commit}));
   // `git checkout REVISION` would leave out what a sparse checkout leaves out today. Git must not
   // be asked for those files, because a partial clone would download each of them.
   PC_ASSIGN(PathSet omitted, SkippedEntriesOf(repository, {}));
   omitted.merge(EntriesOutsideSparsePatterns(repository, git_directory, tree));
   std::erase_if(omitted, [&](const std::string& name) { return Exists(repository + "/" + name); });
-  PC_TRY(WriteEntries(repository, tree, index, omitted));
+  PC_TRY(WriteEntries(repository, tree, omitted));
   exported_.push_back(repository);
   return CompleteLinksAndSubmodules(repository);
 }
