@@ -157,8 +157,9 @@ class RuleChooser {
     std::erase_if(missing, [&](std::string_view verb) {
       return KyvernoMay(needed, verb, watches ? std::string_view() : needed.ns);
     });
-    // The plan copies Kyverno's own rules, except those for the groups of its bookkeeping.
-    if (missing.empty() && !IsKyvernosOwnGroup(resource.group)) return;
+    // RulesToCopy has Kyverno's rules, except those for its own API groups and for Events.
+    if (missing.empty() && !IsKyvernosOwnGroup(resource.group) && resource.resource != "events")
+      return;
     // The policy works without this permission, as it has under Kyverno.
     if (!missing.empty() && !is_essential) return;
     if (missing.empty() || watches)

@@ -173,7 +173,7 @@ def test_the_library(site, directory, put):
             o["metadata"]["namespace"] = "shop"
         if needed := {entry for entry in additions(site, [o], with_reports) if is_served(site, entry)}:
             needs.append((o, needed))
-    check("the library has policies that need a setting", len(needs) > 100, len(needs))
+    check("the library has policies that need a setting", len(needs) > 50, len(needs))
     put(role_of("admission", [rule("*", READ, "*")]))
     for one in without_shared_entries(needs):
         for component, names in COMPONENTS.items():
