@@ -198,8 +198,9 @@ class Planner {
 
   void NoteCopies(const RuleTask& task, const RuleOutcome& outcome) {
     for (const auto& [uid, reason] : outcome.left_behind) {
-      if (reason == Reason::kIsCopy)
-        unclaimed_[uid] = {cause_, task.state.Find(uid)->ref, DetailOfCopy()};
+      const Downstream* object = task.state.Find(uid);
+      if (reason == Reason::kIsCopy && object != nullptr)
+        unclaimed_[uid] = {cause_, object->ref, DetailOfCopy()};
     }
     for (const Downstream& object : outcome.objects) wanted_.insert(object.uid);
   }
