@@ -2,7 +2,7 @@
 #define PORTCULLIS_WORLD_PLACES_H_
 
 // Turns the names of inputs into paths that can be compared. A run may name one file `dev/web.yaml`
-// and its neighbour `/home/me/shop/prod/web.yaml`. No result may depend on that spelling, or on the
+// and its neighbour `$PWD/prod/web.yaml`. No result may depend on that spelling, or on the
 // names of the directories above the checkout. Thread-safe.
 
 #include <cstddef>
