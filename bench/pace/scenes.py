@@ -13,7 +13,7 @@ from large.site import Site
 
 from . import policies
 from .history import Change, Test, revision_of
-from .tenants import Tenants, create_at_once
+from .tenants import Tenants, create_at_once, require_running
 
 READS = ("get", "list")
 
@@ -65,6 +65,7 @@ class Backlog:
         """Waits until that share of the tenants is served, or the time is over."""
         while len(self.waiting()) > (1 - share) * len(self.tenants.names) and self.time_left() > 0:
             self.history.check()
+            require_running(self.tenants.site)
             time.sleep(0.2)
 
     def victim(self, taken: list[str]) -> str:

@@ -15,9 +15,19 @@ from .kyverno import KyvernoRelease
 CLIENTS = 20
 
 
+def require_running(site: Site) -> None:
+    """Nothing restarts a process here, so an engine that has ended must not count as a slow one."""
+    for replica in site.replicas:
+        if (status := replica.process.poll()) is not None:
+            raise SceneError(f"a process of the engine has ended with {status}: {replica.log.read_text()[-4000:]}")
+
+
 def create_at_once(site: Site, documents: list[Json]) -> None:
-    with concurrent.futures.ThreadPoolExecutor(CLIENTS) as pool:
-        list(pool.map(site.create, documents))
+    try:
+        with concurrent.futures.ThreadPoolExecutor(CLIENTS) as pool:
+            list(pool.map(site.create, documents))
+    finally:
+        require_running(site)
 
 
 class Tenants:
