@@ -11,9 +11,19 @@ from controllers.cases import (
     deletion_causes,
     full_journal,
     holds,
+    large_evaluations,
     pauses_and_retries,
     revoked_access,
     work_order,
 )
 
-common.run_tests(deletion_causes, holds, api_failures, pauses_and_retries, work_order, full_journal, revoked_access)
+common.run_tests(
+    deletion_causes,
+    holds,
+    api_failures,
+    pauses_and_retries,
+    work_order,
+    full_journal,
+    revoked_access,
+    large_evaluations,
+)
