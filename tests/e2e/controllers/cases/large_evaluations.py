@@ -27,7 +27,9 @@ def test_ten_large_evaluations_fit_into_the_limit(site, ns):
         {"name": "again", "variable": {"jmesPath": total + " | to_string(@)"}},
         {
             "name": "slow",
-            "apiCall": {"urlPath": f"/api/v1/namespaces/{ns}/services?labelSelector=size-{{{{ total }}}}-{{{{ again }}}}"},
+            "apiCall": {
+                "urlPath": f"/api/v1/namespaces/{ns}/services?labelSelector=size-{{{{ total }}}}-{{{{ again }}}}"
+            },
         },
     ]
     values = {"size": "is {{ total }}", "services": "are {{ length(slow.items) }}"}
@@ -59,6 +61,8 @@ def test_ten_large_evaluations_fit_into_the_limit(site, ns):
     pause(site, replica, position="on")
     wanted = {"size": f"is {size * COPIES * STRINGS}", "services": "are 0"}
     becomes("all ten are generated", lambda: [data_of(site, f"large-{name}", ns) for name in names], [wanted] * 10)
-    print(f"ten evaluations with {2 * size * COPIES * STRINGS / 2**20:.0f} MiB of strings: {replica.peak_mib():.0f} MiB")
+    print(
+        f"ten evaluations with {2 * size * COPIES * STRINGS / 2**20:.0f} MiB of strings: {replica.peak_mib():.0f} MiB"
+    )
     # Requests need their share of the limit too. Ten such evaluations at once would take more than half.
     check_memory(replica, CHART_LIMIT_MIB // 2)
