@@ -139,7 +139,8 @@ class Churn:
         for life in self.lives:
             life.join()
         (self.cluster.work / "churn.log").write_text("\n".join(self.changes))
-        eventually(lambda: not {"missing", "unlisted"} & self.outcomes().keys() or time.sleep(2), seconds)
+        has_settled = eventually(lambda: not {"missing", "unlisted"} & self.outcomes().keys() or time.sleep(2), seconds)
+        check("the objects settle in time", has_settled)
         found = self.outcomes()
         (self.cluster.work / "outcomes.json").write_text(json.dumps(found, indent=1))
         check("no change of a Namespace is rejected", not self.refusals, self.refusals)
