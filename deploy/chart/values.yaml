@@ -38,7 +38,7 @@ exceptionNamespaces: []
 selfServiceExceptions: false
 # Take over a Kyverno installation: read the ConfigMap kyverno/kyverno, use Kyverno's webhook names, and bind the ClusterRole `view`.
 kyvernoCompat: false
-# That ConfigMap as NAMESPACE/NAME. If empty, kyverno/kyverno. The controllers wait while Kyverno's run in that namespace.
+# That ConfigMap as NAMESPACE/NAME. If empty, kyverno/kyverno. The controllers of Portcullis wait while Kyverno's controllers run in that namespace.
 kyvernoConfig: ""
 # The data of that ConfigMap. If not empty, the release has a ConfigMap of its own with it, and Kyverno's is not read.
 kyvernoSettings: {}
