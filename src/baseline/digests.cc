@@ -28,8 +28,9 @@ std::string ScalarText(std::string_view key, const Value& value) {
   return std::string(key == "image" ? RepositoryOfImage(value.as_string()) : value.as_string());
 }
 
-// Adds the path and type of `value` and of each field below it to `fields`. All items of a list
-// share one path.
+// Adds the path and type of `value` and of the fields below it to `fields`. All items of a list
+// share one path. Free-form fields are left out: the object's labels and annotations and, with
+// `is_release`, Helm values, list generator elements and Flux variables.
 void AddFields(const Value& value, const std::string& path, bool is_release,
                std::set<std::string>& fields) {
   if (path == "/metadata/labels" || path == "/metadata/annotations") return;

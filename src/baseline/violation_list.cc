@@ -368,9 +368,9 @@ std::string DigestOfValue(const Violation& violation, const Value& object,
   }
   std::string text = reads.Text(object, violation.path);
   if (!value->is_map()) return ShortDigest(text);
-  // Also hash the scalar settings of a map or list item. A check may read only a volume's type, but
-  // another hostPath is another violation. Containers are exempt, because most of their settings
-  // are unrelated to the failure.
+  // Also hash the map's values if they are all scalars. For a list item, do the same with the maps
+  // in it: a check may read only a volume's type, but another hostPath is another violation. The
+  // maps in a container are exempt, because most of its settings are unrelated to the failure.
   text += ValueDigest(object, doc::RenderPath(violation.path));
   std::set<std::string> settings;
   if (violation.path.back().is_index() && value->Find("image") == nullptr) {

@@ -197,8 +197,8 @@ void RepositoryReader::RecordHidden(std::span<const std::string> paths,
   }
 }
 
-// Records empty git submodules as unchecked. A clone leaves them empty, but Flux and Argo CD may
-// fetch them.
+// Records an empty git submodule as unchecked if it is among the inputs or a release deploys it,
+// unless it is excluded. A clone leaves submodules empty, but Flux and Argo CD may fetch them.
 void RepositoryReader::RecordEmptySubmodules(const InputPaths& inputs) {
   for (const std::string& repository : inputs.Repositories()) {
     for (const std::string& path : EmptySubmodulesOf(repository)) {

@@ -46,7 +46,7 @@ struct TestGaps {
 // Returns a line such as "policy.yaml:1:1: gap: init-container: the container of ... (policy
 // images)".
 std::string GapHeadline(const TestGap& gap);
-// Returns the gap's request and help text, as indented lines.
+// Returns the gap's request, the rule that it evades and the help text, as indented lines.
 std::string GapDetails(const TestGap& gap);
 // Returns a line such as "images: not tried: the test has no passing case".
 std::string NotTriedLine(const UntriedPolicy& untried);

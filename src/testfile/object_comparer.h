@@ -38,8 +38,10 @@ class ObjectComparer {
 
   void NoteEmptyItems(const doc::Value& expected, const doc::Value& actual, const std::string& path,
                       base::ErrorList& notes) const;
-  // Returns a message for each object in `file` that is not among `produced`. `verb` is the word
-  // for the message, "produces" or "generates".
+  // Returns a message for each expected object in `file` that has no equal in `produced`, unless a
+  // row has already failed for that object. If the file cannot be read, it returns that error
+  // instead. Each file is judged only once, so later calls for it return nothing. `verb` is the
+  // word for the message, "produces" or "generates".
   std::vector<std::string> MissingFrom(const Objects& produced, const std::string& file,
                                        const std::string& verb);
 

@@ -11,8 +11,9 @@
 
 namespace portcullis::webhooks {
 
-// Returns one warning for each rule that denied the request because of a field. No warning includes
-// the field's value. It evaluates those policies again, so pass the `options` that gave `denial`.
+// Returns warnings that name the field for which a rule denied the request. Duplicates are left
+// out, and so are warnings that would bring the total above 3,000 bytes. No warning includes the
+// field's value. It evaluates those policies again, so pass the `options` that gave `denial`.
 std::vector<std::string> DeniedFields(const engine::Snapshot& snapshot,
                                       const match::AdmissionRequest& request,
                                       engine::Options options, const engine::Answer& denial,

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_WEBHOOKS_GROUPING_H_
 #define PORTCULLIS_WEBHOOKS_GROUPING_H_
 
-// Groups the policies of one admission phase into as few webhooks as possible. A *filter* is a
+// Groups the policies of one admission phase into a small number of webhooks. A *filter* is a
 // policy's selectors and match conditions. A *tenant* is a namespace with namespaced policies.
 // There are two steps:
 //
@@ -108,7 +108,9 @@ class Grouping {
 // adds.
 bool IsOurCondition(const doc::Value& condition);
 
-// Returns true if the API server accepts the filter's selectors and match conditions in a webhook.
+// Returns true if the filter can go into a webhook. The API server must accept its selectors and
+// match conditions. It may have at most 48 conditions, which leaves room for those that Portcullis
+// adds, and none may have a name that is reserved for those.
 bool IsValidFilter(const HookFilter& filter);
 
 // The maximum length in bytes of the list of policy names in a webhook's URL path.

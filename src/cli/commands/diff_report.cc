@@ -101,7 +101,8 @@ int StrengthOf(const Decision& decision) {
   return decision.objections.empty() ? -1 : decision.objections.front().strength();
 }
 
-// Returns the stricter of the old and the new decision, because its violations explain the change.
+// Returns the decision whose violations explain the change. That is the stricter of the old and the
+// new decision, or the new one if only it comes from an evaluation error.
 const PlacedDecision& StricterSide(const DecisionChange& change) {
   if (!change.before) return *change.after;
   if (!change.after) return *change.before;

@@ -115,8 +115,9 @@ void NoteIgnoredExceptions(const world::Builder& builder, migrate::Findings& fin
   }
 }
 
-// Returns the known differences in which Portcullis admits more than Kyverno, and which cannot be
-// detected in policy files. Harmless ones are included only if `is_verbose` is true.
+// Returns the known differences from Kyverno that cannot be detected in policy files. Portcullis
+// may admit more than Kyverno in these cases. Harmless ones are included only if `is_verbose` is
+// true.
 std::vector<const differences::Row*> UndetectedRows(const differences::Table& table,
                                                     bool is_verbose) {
   std::vector<const differences::Row*> out;

@@ -19,8 +19,9 @@ struct ClusterCrd {
   std::string text;                   // the CRD as JSON
 };
 
-// Returns the cluster's CRDs, and makes the command target the cluster's Kubernetes version unless
-// `options` names a version. Reports problems to `sink`.
+// With --from-cluster, returns the cluster's CRDs, and makes the command target the cluster's
+// Kubernetes version unless `options` names a version. Reports problems to `sink`. Without that
+// flag, it does nothing.
 std::vector<ClusterCrd> ReadClusterKinds(const Options& options, DiagnosticSink& sink);
 
 }  // namespace portcullis::pipeline

@@ -46,8 +46,8 @@ struct Replacement {
 // if the workload is scaled to zero, suspended, finished or being deleted, or if another workload,
 // such as a Deployment, controls it.
 std::vector<Replacement> ReplacementsOf(const doc::Value& workload, base::Arena& arena);
-// Returns the next Job of a CronJob, or the next Pod of any other workload. Unlike ReplacementsOf,
-// it ignores the workload's owner.
+// Returns the next Job of a CronJob, or the next Pod of any other workload, or nullopt if the
+// workload starts nothing. Unlike ReplacementsOf, it ignores the workload's owner.
 std::optional<Replacement> NextObjectOf(const doc::Value& workload, base::Arena& arena);
 
 // Returns the path of the workload's template for Pods or Jobs. `created_kind` is "Pod" or "Job".

@@ -29,8 +29,8 @@
 namespace portcullis::pipeline {
 
 // Returns true if --strict fails on this class of unchecked input. Encrypted objects are exempt,
-// because no run could check them. Missing schemas count in `apply` only if the user asks for
-// validation.
+// because no run could check them. Missing schemas and unknown validation rules count only with
+// strict validation, which `apply` does not do by default.
 bool CountsWhenStrict(project::Gap gap, ValidateMode mode);
 
 // Returns true if the error says that an input is wrong. Returns false if an input cannot be read

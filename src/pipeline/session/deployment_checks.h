@@ -17,9 +17,10 @@
 
 namespace portcullis::pipeline {
 
-// Returns true if the rules of server-side apply must be checked for the document. That is so if
-// the user asks for it, or, with strict validation, if Flux or Argo CD applies the document
-// server-side. Call it only on the thread that owns `reader`.
+// Returns true if the rules of server-side apply must be checked for the document. That is always
+// so if the user asks for it. With strict validation, it is also so for a built-in kind that breaks
+// those rules, if Flux or Argo CD applies the document server-side. Call it only on the thread that
+// owns `reader`.
 bool IsServerSide(const Options& options, const input::Document& document,
                   project::RepositoryReader& reader);
 

@@ -52,8 +52,8 @@ std::unordered_set<const policy::PolicyInfo*> PoliciesThatDecideRollouts(
 bool StartsPods(const doc::Value& workload, base::Arena& arena);
 
 // Calls `take` for each request that the controllers would send. With `is_advice`, it stops after
-// the first rejected request. `workload` is the object after its own mutations. Does nothing for an
-// object that starts no Pods.
+// the first rejected request, and before a request for which a policy lacks an input. `workload` is
+// the object after its own mutations. Does nothing for an object that starts no Pods.
 void FollowRollout(const engine::Snapshot& snapshot, const doc::Value& workload,
                    const RolloutOptions& options, base::Arena& arena,
                    const std::function<void(const Creation&)>& take);

@@ -12,9 +12,10 @@
 
 namespace portcullis::pipeline {
 
-// Reports an error for each directory in `after_resources` that has workloads and no policy. Other
-// stray manifests already have a warning each, and this function prints a summary if -q hides these
-// warnings. Call it after Inputs::Build.
+// Reports an error for a directory in `after_resources` that has workloads and no policy. If the
+// directory comes after the policies, workloads that a policy may look up do not count. If the run
+// has no errors, one warning then names the other arguments that hold manifests and no policy. It
+// also names the stray manifests whose own warnings -q hides. Call it after Inputs::Build.
 void ReportStrayManifests(std::span<const std::string> after_resources, Inputs& inputs,
                           DiagnosticSink& sink);
 

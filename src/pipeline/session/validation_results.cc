@@ -109,7 +109,7 @@ void WarnOfNodePorts(const input::Document& document, DiagnosticSink& sink) {
 }
 
 // Returns the field's value as reports show it, or an empty string if the field is not set. A long
-// value is omitted rather than truncated, because part of a secret could not be masked.
+// string becomes `"..."` and is not truncated, because part of a secret could not be masked.
 std::string ValueText(const doc::Value& object, std::string_view path) {
   constexpr std::size_t kLongest = 100;
   const auto steps = doc::ParsePath(path);

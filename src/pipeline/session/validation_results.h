@@ -79,8 +79,9 @@ class ValidationNotes {
   ValidationNotes(ValidateMode mode, DiagnosticSink& sink, project::InputRecord& record)
       : mode_(mode), sink_(sink), record_(record) {}
 
-  // If the object could not be fully validated, records it as unchecked and returns the class of
-  // the reason.
+  // If validation is on and could not check the whole object, records the object as unchecked and
+  // returns the class of the reason. With `has_unknown_values`, it records only a missing schema or
+  // encrypted content, because unknown Flux variables are recorded separately.
   std::optional<project::Gap> AddGap(const input::Document& document,
                                      const engine::ManifestResult& result, bool has_unknown_values);
   void Add(const input::Document& document, const engine::ManifestResult& result);

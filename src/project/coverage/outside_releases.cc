@@ -234,8 +234,8 @@ class OutsideSearch {
     if (AnyIn(missed_, sources)) found_.AddUncheckedRelease(release, InputUse::kResources, reasons);
   }
 
-  // Marks the releases that a patched `parent` deploys as subject to variable substitution, because
-  // the patch may give the parent Flux variables.
+  // A patch may give `parent` Flux variables. If `parent` is patched and substitutes variables,
+  // this marks the releases that it deploys and that contain `${` as subject to that substitution.
   void PassOnChanges(const Release& parent) {
     if (parent.changes.empty()) return;
     std::set<std::string> parts;

@@ -266,9 +266,10 @@ void ReleaseRenderer::ScanCrds(std::span<const input::InputFile> files) {
   }
 }
 
-// Returns true if the chart needs a download, but --exclude names the release's file. Such a
-// release still gets here, because Kustomize and Helm also read excluded files. A pattern for a
-// directory does not count, because users exclude a base and still want its overlays checked.
+// Returns true if --fetch-charts may download the chart or its dependencies, but --exclude names
+// the release's file. Such a release still gets here, because Kustomize and Helm also read excluded
+// files. A pattern for a directory does not count, because users exclude a base and still want its
+// overlays checked.
 bool ReleaseRenderer::IsExcludedDownload(const ReleasePlan::Chart& chart,
                                          const input::Document& release) {
   if (!options_.fetch_charts || options_.excludes.empty() || release.kind.empty()) return false;

@@ -47,9 +47,9 @@ Value DeployingFields(const Value& value, std::string_view kind, const std::stri
   return members.Build(arena);
 }
 
-// Returns `spec` without the patches to Secrets and without the names in `valuesFrom`. Kustomize
-// may append a digest of a Secret's contents to its name. For a ConfigMap, the contents are hashed
-// instead of the name.
+// Returns `spec` without the texts of patches to Secrets and without the names in `valuesFrom`.
+// Kustomize may append a digest of a Secret's contents to its name. For a ConfigMap, the contents
+// are hashed instead of the name.
 Value WithoutSecretSettings(Value spec, base::Arena& arena) {
   for (const std::string_view key : {"valuesFrom", "patches"}) {
     doc::ListBuilder items;

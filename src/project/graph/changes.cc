@@ -56,8 +56,8 @@ std::vector<std::string> OwnChangesIn(const Kustomization& kustomization) {
   return texts;
 }
 
-// Returns true if the patch may set a Secret's data. A patch without fields may be unreadable, so
-// it counts too.
+// Returns true if the patch may set a Secret's data. Any patch whose target has the kind Secret
+// counts. A patch without fields may be unreadable, so it counts too if it may select a Secret.
 bool MaySetSecretValues(const PatchFields& patch) {
   if (!MaySelectSecrets(patch.target)) return false;
   if (patch.target.StringAt("kind") == "Secret") return true;

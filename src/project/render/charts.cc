@@ -86,8 +86,8 @@ base::Result<std::string> RunHelmPull(const ChartReference& chart, const std::st
   return pulled;
 }
 
-// Returns the dependencies that `charts/` lacks. A version range is replaced by the lock file's
-// version.
+// Returns the dependencies that name a repository and that `charts/` lacks. A version range is
+// replaced by the lock file's version.
 std::vector<Value> MissingDependencies(const std::string& directory, Graph& graph) {
   std::set<std::string, std::less<>> present;
   for (const std::string& entry : VisibleEntriesOf(directory + "/charts")) {
