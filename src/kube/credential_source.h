@@ -34,7 +34,8 @@ class CredentialSource {
   using Reader = std::function<void(const base::Result<Credential>& credential)>;
   // Calls `reader` once with the credential or an error, possibly before this function returns.
   virtual void Get(uv_loop_t* loop, Reader reader) = 0;
-  // Discards the cached credential. Call this when the server has rejected it.
+  // Call this when the server has rejected the credential. The source discards it if a new one
+  // could help.
   virtual void Forget() = 0;
   // Stops using the event loop. Readers that are still waiting get an error.
   virtual void Stop() = 0;

@@ -4,10 +4,10 @@
 // Limits the number of connections of a group of reflectors. Each watch holds a connection with its
 // TLS buffers, so watching thousands of resources would exceed the memory limit.
 //
-// Only a few lists run at a time, so that a burst of them cannot delay the renewal of a Lease.
-// After its list, a reflector claims a watch. A reflector that gets no watch is polled: it lists
-// its objects again whenever its turn comes. Its user sees the same changes as after a broken
-// watch, only later. Use this class only on the event loop's thread.
+// The number of lists that run at a time is limited, so that a burst of them cannot delay the
+// renewal of a Lease. After its list, a reflector claims a watch. A reflector that gets no watch is
+// polled: it lists its objects again whenever its turn comes. Its user sees the same changes as
+// after a broken watch, only later. Use this class only on the event loop's thread.
 
 #include <cstddef>
 #include <cstdint>
@@ -29,8 +29,8 @@ class WatchLimit {
     // Returns the member's priority. A member may take over the watch of a member with a lower
     // rank.
     virtual int rank() const = 0;
-    // Returns the member's API group. Members of one group share an API server, and may all hang
-    // together.
+    // Returns the member's API group and version. Members of one group share an API server, and may
+    // all hang together.
     virtual std::string api_group() const = 0;
     // Called when the member has lost its watch. The member must then call Poll().
     virtual void YieldWatch() = 0;

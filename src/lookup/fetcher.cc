@@ -17,10 +17,10 @@ constexpr unsigned kMaxFailures = 3;
 constexpr int kTooManyRequests = 429;
 constexpr int kGatewayTimeout = 504;
 // The first attempt of a GET gives up after this many milliseconds of silence, because a pooled
-// connection may be dead.
+// connection may be dead. A list gets half of the remaining time if that is longer.
 constexpr std::uint64_t kFirstAttemptMilliseconds = 1'500;
-// The last attempt's timeout is this many milliseconds past the fetch's deadline, so that the
-// deadline ends the attempt first.
+// A POST, and a GET that has already failed, time out this many milliseconds after the fetch's
+// deadline, so that the deadline ends the attempt first.
 constexpr std::uint64_t kAfterDeadlineMilliseconds = 1'000;
 constexpr std::uint64_t kMemoryPollMilliseconds = 25;
 

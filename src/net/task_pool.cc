@@ -8,8 +8,8 @@ namespace {
 
 constexpr std::size_t kMaxTaskThreads = 128;
 constexpr std::size_t kThreadsPerLane = 16;
-// Callers can join a running task only for this long, so that a stream of callers cannot keep a
-// stuck task alive.
+// Callers can join a task only for this long after it was first submitted, so that a stream of
+// callers cannot keep a stuck task alive.
 constexpr std::chrono::seconds kSharedFor(2);
 
 }  // namespace

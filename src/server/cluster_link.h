@@ -42,8 +42,8 @@ class ClusterLink {
   void WatchKyverno(const ServerOptions& options, ServerState& state);
   // Returns the loaded state for the controllers, or null before the first load.
   std::shared_ptr<const controllers::LoadedState> Loaded() const;
-  // Returns the current generation of policies. It also notifies `status_` if the permissions or
-  // the allowed lookups differ from those of the previous generation.
+  // Returns the current generation of policies. It also notifies `status_` if the permissions, the
+  // allowed lookups or the unreadable resources differ from those of the previous generation.
   const Generation* UpdateGeneration();
   void OnEntryRefreshed(const std::string& name);
 

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_SERVER_OBSERVATION_H_
 #define PORTCULLIS_SERVER_OBSERVATION_H_
 
-// Counts and logs what would have happened to each request under `serve --observe`, had policies
-// been enforced. The class is thread-safe.
+// Counts what would have happened to each request under `serve --observe`, had policies been
+// enforced, and logs the requests that would not simply have been allowed. The class is
+// thread-safe.
 
 #include <array>
 #include <atomic>

@@ -116,8 +116,8 @@ transport::HttpAnswer PlainAnswer(int status, std::string_view text) {
 
 transport::HttpAnswer Reviewer::NoVerdict(Refusal reason, std::string_view why) {
   counters_.refusal(reason).Add();
-  // The API server shows its client the text of a 500, but not that of a 503. So errors that the
-  // user can fix, such as a missing permission, get a 500.
+  // The API server shows its client the text of a 500, but not that of a 503. So a request that is
+  // too large gets a 500, and so does a failed lookup, whose text may name a missing permission.
   transport::HttpAnswer answer =
       PlainAnswer(reason == Refusal::kLookUp || reason == Refusal::kTooLarge ? 500 : 503,
                   arena_.Join({why, "\n"}));

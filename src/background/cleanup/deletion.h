@@ -55,7 +55,8 @@ class Deleter {
   std::map<std::pair<std::string, std::string_view>, bool> allowed_;  // by collection path and verb
 };
 
-// Returns when the object's TTL ends, or nullopt if it has no valid TTL.
+// Returns when the object's TTL ends, or nullopt if it has no valid TTL or is already being
+// deleted.
 std::optional<std::int64_t> ExpiryOf(const doc::Value& object);
 // Returns the first time after `last` on the policy's schedule, or nullopt if there is none.
 std::optional<std::int64_t> NextRun(const PolicyEntry& policy, std::int64_t last);

@@ -37,8 +37,8 @@ class OwnWrites {
   void Begin(const std::string& key);
   // `version` is the resourceVersion that was written, or 0.
   void End(const std::string& key, std::int64_t version);
-  // Returns true if this process wrote that version of the object. Returns nullopt if the answer is
-  // unknown until a running write has ended.
+  // Returns true if this process has recently written that version of the object. Returns nullopt
+  // if the answer is unknown until a running write has ended.
   std::optional<bool> Contains(const std::string& key, std::int64_t version) const;
   // Notes that this process deletes the object. Call it before the DELETE request is sent.
   void NoteDeletion(std::string_view uid);

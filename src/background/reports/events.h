@@ -30,7 +30,7 @@ class EventRecorder {
  public:
   explicit EventRecorder(Environment& env);
 
-  // Queues the event, unless events of its type are disabled.
+  // Queues the event, unless events of its type are disabled or the queue is full.
   void Record(Event event);
   // Records the events for the results of a request or a scan.
   void RecordFindings(std::string_view component, const Catalog& catalog, const Subject& object,

@@ -20,7 +20,8 @@ class NativePolicies {
   NativePolicies(Environment& env, std::function<void()> changed);
 
   bool is_ready() const { return is_ready_; }
-  // Returns null if no native policy asks for reports.
+  // Returns null if no native policy asks for reports, or if the policy views already include the
+  // native policies.
   const std::shared_ptr<const Catalog>& catalog() const { return catalog_; }
 
  private:

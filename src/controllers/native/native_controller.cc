@@ -20,8 +20,8 @@ using doc::Value;
 // The time to wait, in milliseconds, until all API servers have loaded a change. They recompile
 // their native policies once a second, and do not report when they have.
 constexpr std::uint64_t kHandOverMilliseconds = 3'000;
-// A rejected write is retried after this many milliseconds, because no watch event reports a change
-// to RBAC or to another owner's object.
+// A rejected write is retried after this many milliseconds, because this controller gets no event
+// for a change to RBAC or to another owner's object.
 constexpr std::uint64_t kRetryRefusedMilliseconds = 30'000;
 
 std::vector<std::string> WithoutWebhooks(const std::vector<std::string>& configurations,
@@ -146,8 +146,9 @@ bool NativeController::IsEnforced(const Source& source) {
   return true;
 }
 
-// Returns true once the controller may publish its state. If native objects already exist, it waits
-// until they count as enforced, so that a restart does not briefly register their webhooks again.
+// Returns true once the controller may publish its state. If native objects already exist, it first
+// waits kHandOverMilliseconds, after which they can count as enforced, so that a restart does not
+// briefly register their webhooks again.
 bool NativeController::HasStarted() {
   if (!start_ && objects_.is_decided())
     start_ = Now() + (objects_.empty() ? 0 : kHandOverMilliseconds);

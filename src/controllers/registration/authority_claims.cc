@@ -19,8 +19,8 @@ AuthorityClaims::Claim& AuthorityClaims::ClaimOf(std::string_view authority) {
 
 std::string AuthorityClaims::Update(std::string_view annotation,
                                     std::span<const std::string> needed, std::int64_t now) {
-  // Claims that end later than this are ignored, because they would keep an authority that no
-  // replica needs. The limit is larger than any likely clock skew.
+  // Claims that end more than this many seconds from now are ignored, because they would keep an
+  // authority that no replica needs. The limit is larger than any likely clock skew.
   constexpr std::int64_t kLongestClaimSeconds = 6 * kLife;
   base::Arena arena;
   if (const auto found = json::Parse(annotation, arena); found.ok() && found->is_map()) {

@@ -8,7 +8,8 @@
 namespace portcullis::controllers {
 namespace {
 
-// API servers see a changed CA bundle at most this many milliseconds later than this replica does.
+// API servers are assumed to see a changed CA bundle at most this many milliseconds later than this
+// replica does.
 constexpr std::uint64_t kBundlePropagationMilliseconds = 1'000;
 // A replica waits at most this many milliseconds for its authority to be registered. A leader of an
 // older release never registers it, and must not block the rollout forever.

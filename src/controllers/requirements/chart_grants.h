@@ -20,7 +20,7 @@ namespace portcullis::controllers {
 
 // One change of the chart's values: either a switch that is turned on, or a new entry of a list.
 struct ChartGrant {
-  // For an RBAC rule, the requirement has the verbs that all of `policies` need.
+  // For an RBAC rule, the requirement has every verb that any of `policies` needs.
   Requirement requirement;
   std::set<std::string> policies;
 

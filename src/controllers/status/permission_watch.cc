@@ -7,8 +7,8 @@
 namespace portcullis::controllers {
 namespace {
 
-// The delays before permissions are checked again, in milliseconds. Polling is needed because no
-// watch reports that a RoleBinding has changed.
+// The delays before permissions are checked again, in milliseconds. Polling is needed because a
+// change to a RoleBinding does not lead to OnInstallationChanged().
 constexpr std::uint64_t kRecheckAfterChangeMilliseconds = 1000;
 constexpr std::uint64_t kRecheckIfUnmetMilliseconds = 30'000;
 constexpr std::uint64_t kRecheckIfMetMilliseconds = 300'000;

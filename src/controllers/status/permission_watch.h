@@ -59,8 +59,8 @@ class PermissionWatch {
   kube::ApiClient& client_;
   WorkQueue& queue_;
   std::map<std::string, Decision> cache_;  // by the review's request body
-  std::set<std::string> dependents_;       // the paths of policies that need any permission
-  std::set<std::string> lacking_;          // the paths of policies that may lack a permission
+  std::set<std::string> dependents_;       // the paths of policies that have a requirement
+  std::set<std::string> lacking_;          // those whose requirements may not be met
   net::Timer dependents_timer_;
   net::Timer lacking_timer_;
 };

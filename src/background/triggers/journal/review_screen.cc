@@ -224,7 +224,7 @@ void ReviewScreen::Drop(const ReviewToRecord& review, DropReason reason) {
   Answer(*review.receipt, Recording::kStored);
 }
 
-// A review whose object could not be read is never trusted, because a client can make reads fail by
+// A review that is given up is not recorded unchecked, because a client can make reads fail by
 // causing load.
 void ReviewScreen::GiveUp(const ReviewToRecord& review, const std::string& problem) {
   if (review.otherwise == Unrecorded::kRejected && !review.receipt->is_optional) {

@@ -78,8 +78,9 @@ void TriggerController::SweepAfterExceptions() {
   }
 }
 
-// If the journal has lost the rule's marks, any of its objects may be out of date, so all triggers
-// are marked. A run that finds no difference removes the mark.
+// If the journal has lost the rule's marks, any of its objects may be out of date, so its triggers
+// are marked, except those whose objects this leader has already confirmed. A run that finds no
+// difference removes the mark.
 void TriggerController::ReplaceLostMarks(RuleState& state) {
   const std::string& id = state.id;
   RuleRecord& record = checkpoint_.rules[id];

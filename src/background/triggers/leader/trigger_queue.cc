@@ -16,16 +16,17 @@ namespace {
 // The work for a lost trigger waits this many milliseconds. A recreated trigger has another UID,
 // and needs the time to take the generated objects over.
 constexpr std::uint64_t kLostTriggerDelay = 2000;
-// A trigger is throttled after this many writes, because another controller may keep changing a
-// generated object, or rules may trigger each other.
+// A trigger is throttled once more than this many runs have written for it since the last Tidy(),
+// because another controller may keep changing a generated object, or rules may trigger each other.
 constexpr unsigned kWritesBeforeThrottling = 20;
 constexpr std::uint64_t kThrottle = 3000;
 // A rule with more errors in a minute gets no quick attempts, which would hold up other rules.
 constexpr unsigned kErrorsBeforeCrowding = 600;
 constexpr std::size_t kConcurrentJobs = 10;
 constexpr std::size_t kMaxUnkeptBytes = std::size_t{8} << 20;
-// Failed work is dropped only after its kind has been unserved for this many milliseconds, because
-// discovery lacks CRDs while an API server starts.
+// If a trigger's kind is not served, its work is dropped once this many milliseconds have passed
+// since its first failure, unless it has a recorded request or generated objects. The work is not
+// dropped at once, because discovery lacks CRDs while an API server starts.
 constexpr std::uint64_t kLongestUnserved = 600'000;
 
 std::string SubjectOf(const std::string& rule, const ObjectRef& trigger, const std::string& uid) {
@@ -329,7 +330,8 @@ void TriggerQueue::OnSuccess(const TriggerJob& run, std::size_t number, Item& it
     return Merge(work.waiting, std::move(item));
   }
   if (run.tasks[number].request.empty() || !outcome.matched) return Release(item);
-  // Drop the rule's older failed requests, because retrying one would undo this request.
+  // Drop the rule's older failed requests, because retrying one would undo this request. A generate
+  // rule without `synchronize` keeps them.
   std::erase_if(work.failed, [&](Item& older) {
     if (older.rule != item.rule || older.request.empty() || older.order > item.order ||
         (rule.generates && !rule.synchronizes))

@@ -157,8 +157,8 @@ bool OwnsContent(const Value& entry) {
 
 // Returns the entries of managedFields for users' edits that no rule has undone.
 std::vector<Value> StandingEdits(const Value& object) {
-  // Writes in the second of the object's creation do not count, because they come from restoring a
-  // backup.
+  // Writes in the second of the object's creation do not count, because they may come from
+  // restoring a backup.
   const std::int64_t since =
       std::max(LastWriteOf(object).of_controllers, CreationOf(object).seconds + 1);
   const auto has_applied = [&](const Value& entry) {

@@ -87,8 +87,9 @@ class MutateExistingRun final : public RuleEvaluation {
     if (IsNamesakeOfDeleted(target)) return {};
     if (!produced.is_unchanged && !mutated_.contains(target.uid)) {
       Value live = object;
-      // The target is read again, because the patch may have changed its labels. Targets outside a
-      // namespaced policy's namespace are not read, since the writer refuses them.
+      // A plan and a namespaced policy read the target again, because `object` already has the
+      // patch, which may have changed its labels. Targets outside a namespaced policy's namespace
+      // are not read, since the writer refuses them.
       if (writer_.tenant.empty() ? writer_.plan != nullptr : target.ref.ns == writer_.tenant) {
         PC_ASSIGN(live, writer_.client.Get(target.ref.Path(), arena));
       }

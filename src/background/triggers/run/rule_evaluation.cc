@@ -42,7 +42,7 @@ base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& ob
     }
     may_miss_trigger_ = prediction_.MayIgnoreChangeOf(*trigger.resource, object, is_exempt_);
     PC_TRY(OnTriggerRead(trigger, object));
-    // The trigger is itself a generated object. If it is deleted, only this leader will know
+    // If the trigger is itself a generated object and is later deleted, only this leader will know
     // whether a rule did that.
     out_.falls_behind = !downstreams().empty() && !GenerateLabel(object, "policy-name").empty();
   }
