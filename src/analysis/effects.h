@@ -15,7 +15,7 @@ namespace portcullis::analysis {
 
 // Says whether a mutation changes an object again when it runs on its own result.
 enum class Repetition : std::uint8_t {
-  // The mutation only merges, and reads no field that it writes.
+  // The mutation only merges, and either reads no field that it writes, or writes only constants.
   kNever,
   // The answer depends on the object, so try the mutation with Settle().
   kUnknown,

@@ -43,7 +43,8 @@ struct Options {
   // If true, set operators such as AnyIn do not treat `*` and `?` in a request's values as
   // wildcards.
   bool takes_values_literally = false;
-  // The largest number of objects on which the original and the conversion are compared.
+  // The largest number of objects on which one search compares the original with the conversion. A
+  // conversion can run several searches.
   std::size_t max_objects = 1500;
   std::uint64_t seed = 1;
   std::span<const input::Document> crds;
@@ -102,8 +103,9 @@ struct Conversion {
   // Names what the comparison could not exercise, such as "signatures". It is empty if nothing was
   // left out.
   std::string unchecked;
-  // The names of the synchronized generate rules whose objects cannot be recreated:
-  // PersistentVolumeClaims, PersistentVolumes, Namespaces and passwords.
+  // The names of the synchronized generate rules whose objects may lose data if they are recreated:
+  // PersistentVolumeClaims, PersistentVolumes, Namespaces, Secrets with random values, and objects
+  // whose kind is known only at run time.
   std::vector<std::string> unsafe_in_kyverno;
 
   bool is_converted() const { return state == State::kConverted; }

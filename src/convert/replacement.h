@@ -24,7 +24,8 @@ struct Replacement {
 std::string WithReplacements(std::string_view file, std::span<const Replacement> replacements);
 
 // Returns `text` with the comments of `document` in front. If `document` is the first in `file`,
-// the file's header comments above its `---` are included.
+// the file's header comments above its `---` are included. For an item of a List, `text` is
+// returned unchanged.
 std::string WithCommentsOf(const input::Document& document, std::string_view file,
                            std::string_view text);
 

@@ -99,8 +99,9 @@ class TestConverter {
     });
   }
 
-  // Returns the `namespaces` for the test's values, adding any that the new policies need.
-  // Kyverno's CLI invents a resource's Namespace only for classic rules.
+  // Returns the `namespaces` for the test's values. If the new policies read the Namespace and the
+  // test supplies no Namespaces, cluster resources or context, it makes up those of the test's
+  // resources. Kyverno's CLI invents a resource's Namespace only for classic rules.
   Value Namespaces() const {
     const bool gives_some = !doc::FieldAt(test_.values, "namespaces").is_null() ||
                             !doc::FieldAt(test_.values, "namespaceSelector").is_null() ||
@@ -117,8 +118,8 @@ class TestConverter {
     return out.Build(arena_);
   }
 
-  // Returns the operation that the test's values set for this resource, or else the operation of
-  // `result`.
+  // Returns the operation that the test's values set for this resource, which may be empty. If the
+  // values do not list the resource, it returns the operation of `result`.
   std::string_view OwnOperation(const Value& result, std::string_view resource) const {
     for (const Value& policy : doc::Items(test_.values, "policies")) {
       if (policy.StringAt("name") != LastSegment(result.StringAt("policy"))) continue;

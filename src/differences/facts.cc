@@ -474,7 +474,7 @@ class FactWriter {
     return out;
   }
 
-  // Returns the mutations of other policies whose result depends on whether they run before or
+  // Returns the mutations of other policies whose result may depend on whether they run before or
   // after this rule.
   Value Competitors(const Scoped& one) {
     doc::ListBuilder out;

@@ -20,9 +20,9 @@ bool IsExported(const doc::Value& manifest);
 // reset.
 doc::Value WithWrittenState(doc::Value created, const doc::Value& manifest, base::Arena& arena);
 
-// Removes the changes that the controllers would not make, because the object is in an excluded
-// namespace or is already being deleted. The affected passing rows from `first_row` on become skips
-// that give the reason.
+// Removes the changes that the controllers would not make: any change for a request in kube-system
+// or kube-node-lease, and the deletion of an object that is already being deleted. The affected
+// passing rows from `first_row` on become skips that give the reason.
 void WithdrawSparedChanges(const match::AdmissionRequest& request, std::size_t first_row,
                            policy::Verdict& verdict);
 

@@ -17,7 +17,9 @@ namespace portcullis::engine {
 bool HasOneVersion(const match::GroupVersionResource& resource);
 
 // Returns the version to which the request must be converted for this policy. Returns null if the
-// policy names the request's own version, or no equivalent one.
+// policy names no equivalent version. It also returns null if the policy names the request's own
+// version, unless the API server has converted the request and the policy's own webhook would have
+// got another version.
 const schema::Kind* VersionToConvertTo(const policy::IndexEntry& entry,
                                        const match::MatchContext& context);
 

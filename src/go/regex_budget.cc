@@ -55,8 +55,9 @@ RegexBudget::Compiled RegexBudget::Compile(std::string_view pattern) {
   if (const auto known = budget->known_.find(pattern); known != budget->known_.end())
     return known->second;
   if (!budget->is_exceeded() && MayParseRegex(pattern)) {
-    // Limit RE2's memory by the remaining budget, at about 12 bytes per instruction, so that a far
-    // too large expression fails early. The limit never exceeds kMostRegexMemory.
+    // Limit RE2's memory by the remaining budget, so that a far too large expression fails early.
+    // An instruction takes about 12 bytes, so 16 leave some room. The limit never exceeds
+    // kMostRegexMemory.
     Compiled regex = budget->CompileWithShareOfCache(
         pattern,
         std::clamp(std::int64_t{16} * budget->left_, budget->least_memory_, kMostRegexMemory));

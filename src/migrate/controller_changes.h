@@ -13,7 +13,8 @@
 
 namespace portcullis::migrate {
 
-// Calls `progress` for each trigger, and `unreadable` with the error of each read that fails.
+// Calls `progress` for each trigger, and `unreadable` with each error that is temporary or a
+// missing permission. Other errors of a rule become findings.
 void FindControllerChanges(const Survey& survey, Findings& findings,
                            const std::function<void(const Value&)>& progress,
                            const std::function<void(const base::Error&)>& unreadable);

@@ -75,9 +75,9 @@ void AddRuntimeObjects(const Kyverno& kyverno, std::set<std::string>& out) {
     out.insert(LeftoverEntry(kyverno.ns, "leases.coordination.k8s.io", name));
 }
 
-// Marks as kept Kyverno's namespace, and the ConfigMaps and Secrets that came with Kyverno. Users'
-// own objects in that namespace get no protection, so that removing them from Git still deletes
-// them.
+// Marks as kept Kyverno's namespace, and the ConfigMaps and Secrets that came with Kyverno and are
+// not already listed for deletion. Users' own objects in that namespace get no protection, so that
+// removing them from Git still deletes them.
 base::Result<void> FindKeptObjects(const Survey& survey, Leftovers& out) {
   const Kyverno& kyverno = survey.kyverno;
   out.kept.insert(LeftoverEntry({}, "namespaces", kyverno.ns));

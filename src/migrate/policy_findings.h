@@ -57,8 +57,8 @@ struct Identities {
   std::vector<std::string> roles;     // Kyverno's ClusterRoles
   std::string own_namespace;
 };
-// Reports a document that names an account or role of Kyverno, but none of Portcullis. `document`
-// is a policy, an exception or Kyverno's ConfigMap.
+// Reports a document that names an account or role of Kyverno, but none of Portcullis. Each rule of
+// a policy is checked separately. `document` is a policy, an exception or Kyverno's ConfigMap.
 void FindNamedAccounts(const Value& document, const Identities& identities, Findings& findings);
 
 }  // namespace portcullis::migrate

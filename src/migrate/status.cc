@@ -18,8 +18,8 @@ using Reasons = std::vector<std::string>;
 
 constexpr std::string_view kAdmissionGroup = "admissionregistration.k8s.io";
 
-// Returns whether an UpdateRequest deletes the objects of a removed rule. Only such a request lists
-// generated objects before it has run.
+// Returns whether an UpdateRequest deletes the objects of a removed rule. Such a request already
+// lists the generated objects before it has run.
 bool DeletesWithRule(const Value& request) {
   return !doc::Items(MapAt(request, "status"), "generatedResources").empty() &&
          std::ranges::any_of(

@@ -27,8 +27,9 @@ ChartValues ChooseValues(const Survey& survey, const std::string& image, base::A
 // Returns the chart value kyvernoSettings that replaces Kyverno's ConfigMap. `config` may be null.
 Value SettingsOf(const Value& config, base::Arena& arena);
 
-// Returns a sentence for each policy that does not load, and for each setting that the policies
-// need and the installed Portcullis lacks. It blocks on the API server.
+// Returns a sentence for each policy that does not load, and for the lookups, hosts, trigger reads,
+// KMS settings and exception namespaces that the policies need and the installed Portcullis lacks.
+// It blocks on the API server.
 base::Result<std::vector<std::string>> PolicyObstacles(const Survey& survey,
                                                        const Program& installed);
 

@@ -38,8 +38,9 @@ std::vector<TemplateRead> TemplateReadsOf(const doc::Value& rule, std::string_vi
 // Returns the `data` of a ConfigMap, or null if it is not among the inputs.
 using ConfigMapData = std::function<doc::Value(std::string_view ns, std::string_view name)>;
 
-// Returns a warning, with its field path, for each template whose variables the policy does not
-// fill in.
+// Returns a warning, with its field path, for each expression that reads a template as a whole
+// value or as part of a larger expression, so that its variables are not filled in. That needs the
+// ConfigMap's data. It also warns if no rule fills in any template of a listed context entry.
 base::ErrorList FindUnfilledTemplates(const doc::Value& policy, const ConfigMapData& data_of);
 
 }  // namespace portcullis::mistakes

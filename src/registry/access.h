@@ -23,7 +23,8 @@
 namespace portcullis::registry {
 
 inline constexpr std::size_t kMaxManifest = std::size_t{4} << 20;
-// How long content and facts learned from a registry stay cached.
+// How long a registry's manifests and blobs stay cached, and also its URL scheme and how it asks
+// for a login.
 inline constexpr std::chrono::minutes kRegistryCacheTtl(5);
 
 struct Read {
@@ -86,7 +87,8 @@ class Access {
   // Returns the current login, and records that the attempt's result depends on it.
   const Login& UseLogin();
   // Requests the image's manifest if the login has read nothing yet. That shows whether the
-  // repository is hidden from the login, or only lacks what the task asked for.
+  // repository is hidden from the login, or only lacks what the task asked for. It sends nothing
+  // for anonymous access, or for an image without a digest.
   void CheckThatImageIsVisible();
   // Returns the most informative error after every login has failed.
   base::Error MostInformativeError(std::vector<FailedAttempt> failures);

@@ -51,8 +51,9 @@ class KmsKeys {
   base::Result<void> Allow(const std::string& address);
   void Observe(Observer observer) { observer_ = std::move(observer); }
 
-  // Returns the cached key or error without blocking. Returns nullopt while the key is being
-  // fetched. The caller should then run the task from Wait, and call Find again.
+  // Returns the cached key or error without blocking. Returns nullopt if the key is being fetched
+  // and there is no recent answer. The caller should then run the task from Wait, and call Find
+  // again.
   std::optional<Answer> Find(std::string_view address);
   // Returns a task that waits until the running fetch of `address` ends. The address must have been
   // allowed. The task sends no request itself.

@@ -26,8 +26,8 @@ class Logins {
   // Fills in the current login if it comes from a credential helper or cloud provider. Uses at most
   // half of the task's remaining time.
   base::Result<void> Fetch();
-  // Asks the helper or provider again after the registry has rejected its cached login. Returns
-  // true if that yields a different login.
+  // Asks the helper or provider again after the registry has rejected its cached login, unless it
+  // was already asked again in the last ten seconds. Returns true if that yields a different login.
   bool Renew();
   // Returns the error of a credential helper or cloud provider that was down, if any was.
   const std::optional<base::Error>& outage() const { return outage_; }

@@ -66,8 +66,8 @@ bool TargetLacks(std::string_view gate);
 // the built-in table. Each borrows the schema of its successor.
 std::span<const Kind> RemovedKinds();
 
-// Returns a warning if the target Kubernetes version deprecates the kind or a later version removes
-// it. Otherwise returns an empty string.
+// Returns a warning if the target Kubernetes version serves the kind, but deprecates it or a later
+// version removes it. Otherwise returns an empty string.
 std::string DeprecationWarning(std::string_view api_version, std::string_view kind);
 // Returns a message that says why Kubernetes 1.`minor` does not serve the API by default, and what
 // to use instead.
@@ -80,8 +80,9 @@ void TargetVersion(int minor, bool limits_policies = true);
 std::string UnknownVersionWarning(int minor);
 
 // Sets the target version from an API server's response to GET /version. If Portcullis does not
-// know that version, it uses the nearest known one and returns a warning. Otherwise it returns an
-// empty string.
+// know that version, it uses the nearest known one and returns a warning. If the response has no
+// readable version, the target stays and it also returns a warning. Otherwise it returns an empty
+// string.
 std::string TargetServer(const doc::Value& version, bool limits_policies = true);
 
 }  // namespace portcullis::schema

@@ -45,9 +45,9 @@ class SpecWriter {
   bool SkipControllerRequests(const Rule& rule, autogen::GeneratedRule::Effect effect,
                               bool can_block);
 
-  // Makes a native policy skip updates that only change a Pod's finalizers or owners, which would
-  // fail if a mutation changed the spec. The webhook skips them by itself, but an API server does
-  // not.
+  // Makes a native policy skip updates that change a Pod's finalizers or owners and leave its spec
+  // alone. Those would fail if a mutation changed the spec. The webhook skips them by itself, but
+  // an API server does not.
   void SkipPodReleases();
 
   // Returns the finished spec. The fields in `first` come before matchConstraints, and those in

@@ -43,8 +43,10 @@ Expr IsImageAmong(const Expr& image, const std::vector<std::string>& patterns, b
                 [&](const Expr& name) { return MatchesAnyWildcard(name, patterns); });
 }
 
-// Removes ReplicationController from the rule's kinds, and declines kinds without a Pod spec. An
-// ImageValidatingPolicy finds no images in a ReplicationController, but still verifies its Pods.
+// Declines the policy if the rule matches a kind in which an ImageValidatingPolicy finds no images,
+// such as a custom kind or ReplicationController. If the rule also matches Pods or comes from
+// autogen, ReplicationController is only removed from its kinds, because its Pods are still
+// verified.
 void KeepWorkloads(Rule& rule, Job& job) {
   std::vector<Resource>& resources = rule.selection.resources;
   const auto is_left_out = [](const Resource& r) { return r.kind == "ReplicationController"; };

@@ -12,9 +12,9 @@
 
 namespace portcullis::policy::kyverno {
 
-// Calls `evaluate`, which runs `policy`. If that gives an error that a registry outage may have
-// caused, the policy runs again without the unavailable images. A failure of that run replaces the
-// error.
+// Calls `evaluate`, which runs `policy`. Under `failurePolicy: Ignore`, if that gives an error that
+// a registry outage may have caused, the policy runs again with another image of the object in
+// place of the unavailable ones. A failure of that run replaces the error.
 Evaluation EvaluateDespiteOutage(const ValidatingPolicy& policy, RequestContext& context,
                                  absl::FunctionRef<Evaluation(RequestContext&)> evaluate);
 

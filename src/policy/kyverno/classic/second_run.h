@@ -14,8 +14,8 @@
 namespace portcullis::policy::kyverno::classic {
 
 // Applies the mutate rules of the `candidates` again, except for rules that are not idempotent. If
-// the remaining rules together never reach a stable object, the object is left unchanged. It never
-// denies the request.
+// the remaining rules together still change the object in the fourth round, the object is left
+// unchanged. It never denies the request.
 void MutateAgain(std::span<const std::unique_ptr<Policy>> policies,
                  std::span<const std::uint32_t> candidates, Context& variables,
                  RequestContext& context, Verdict& verdict);

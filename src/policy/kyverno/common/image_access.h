@@ -14,8 +14,8 @@
 namespace portcullis::policy::kyverno {
 
 // Returns the policy's registry credentials (`given`, a map or null) with two additions.
-// `podSecrets` lists the imagePullSecrets of the request's Pod or Pod template, and `tenant` is the
-// namespace of a namespaced policy.
+// `podSecrets` lists the first 16 imagePullSecrets of the request's Pod or Pod template, and
+// `tenant` is the namespace of a namespaced policy.
 doc::Value CredentialsFor(const doc::Value& given, RequestContext& context,
                           std::string_view policy_namespace = {});
 // Returns the credentials with a flag that makes the verifier ignore its cached results.
