@@ -1,3 +1,6 @@
+// Hashes a PolicyException or policy binding, and works out the namespaces in which an exception
+// can match. Report scans use this to rescan only those namespaces when the exception changes.
+
 #include "background/attachment.h"
 
 #include <algorithm>
@@ -17,14 +20,16 @@ namespace {
 using doc::Value;
 using NamespaceLimit = std::optional<std::set<std::string>>;  // nullopt: any namespace
 
-// A wildcard, or any other text that cannot name a namespace, limits nothing.
+// Returns `names` as a limit. Returns no limit if the list is empty, or has a wildcard or other
+// text that cannot name a namespace.
 NamespaceLimit LimitToNames(const std::vector<std::string>& names) {
   const auto is_name = [](const std::string& name) { return schema::IsDns1123Label(name); };
   if (names.empty() || !std::ranges::all_of(names, is_name)) return std::nullopt;
   return std::set(names.begin(), names.end());
 }
 
-// For two conditions that must both hold, either limit is right. This takes the smaller one.
+// Returns a limit for two conditions that must both hold. Either limit is right, so this takes the
+// smaller one.
 NamespaceLimit LimitOfBoth(NamespaceLimit a, NamespaceLimit b) {
   return !b || (a && a->size() <= b->size()) ? std::move(a) : std::move(b);
 }
@@ -35,6 +40,7 @@ NamespaceLimit LimitOfEither(NamespaceLimit a, NamespaceLimit b) {
   return a;
 }
 
+// Returns the namespaces to which one entry of `match.any` or `match.all` is limited.
 NamespaceLimit LimitOfFilter(const Value& filter) {
   constexpr std::string_view kNameLabel = "kubernetes.io/metadata.name";
   const Value resources = MapAt(filter, "resources");

@@ -1,3 +1,6 @@
+// Tests helpers of the background controllers that need no cluster, such as how generate rules are
+// read, which admission requests are recorded, and the checkpoint's stored format.
+
 #include <gtest/gtest.h>
 
 #include <random>

@@ -1,3 +1,7 @@
+// Reads from the loaded policies what the background controllers need to know: which resources a
+// policy matches, whether it is reported, and how its generate and mutate-existing rules behave. A
+// "trigger" is an object that such a rule matches.
+
 #include "background/catalog.h"
 
 #include <algorithm>
@@ -143,7 +147,7 @@ bool IsUnlistedInKyverno(const policy::PolicyKind& kind, const Value& spec) {
          (is_empty("objectSelector") || (!kind.namespaced && is_empty("namespaceSelector")));
 }
 
-// Sets what follows from the `match` and `exclude` of a classic rule.
+// Sets `names_operations` and `tells_apart` from the `match` and `exclude` of a classic rule.
 void ReadFilters(const Value& rule, TriggerRule& out) {
   using policy::kyverno::classic::Filter;
   std::vector<Filter> by_metadata;
@@ -171,7 +175,8 @@ void ReadFilters(const Value& rule, TriggerRule& out) {
   };
 }
 
-// `reads` is what the whole policy reads. A classic rule has reads of its own.
+// Builds the TriggerRule for one generate or mutate-existing rule. `reads` says which inputs the
+// whole policy reads. For a classic rule, the rule's own reads are used instead.
 TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& document,
                           policy::Reads reads) {
   const policy::PolicyKind& kind = *policy::FindPolicyKind(document.StringAt("kind"));
@@ -196,8 +201,8 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
   out.is_unlisted = IsUnlistedInKyverno(kind, MapAt(document, "spec"));
   out.has_target_expression =
       !MapAt(MapAt(document, "spec"), "targetMatchConstraints").StringAt("expression").empty();
-  // Kyverno looks for the downstreams of a NamespacedGeneratingPolicy under a name that their
-  // labels do not have, so it deletes none.
+  // Kyverno looks for the objects that a NamespacedGeneratingPolicy generated under a name that
+  // their labels do not have, so it deletes none.
   const bool finds_none = kind.namespaced && kind.verb == policy::Verb::kGenerate;
   out.orphans = out.orphans || finds_none;
   if (finds_none || !out.on_requests) {

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_BACKGROUND_CATALOG_H_
 #define PORTCULLIS_BACKGROUND_CATALOG_H_
 
-// The catalog holds what the controllers need to know about the policies of a snapshot. It is
-// immutable.
+// The catalog holds what the background controllers need to know about the policies of a snapshot.
+// It is immutable. A "trigger" is an object that a generate or mutate-existing rule matches. A
+// "classic" policy is a Kyverno ClusterPolicy or Policy.
 
 #include <cstddef>
 #include <cstdint>
@@ -231,8 +232,8 @@ class Catalog {
   std::vector<std::string> Idle(const controllers::Selection& enabled) const;
   // Returns true if the policy does nothing at admission. `label` is the policy's kind and name.
   bool IsControllersOnly(std::string_view label) const;
-  // Returns the webhooks that the enabled rules need, to record the requests that watches cannot
-  // show.
+  // Returns what the webhooks must match to record requests for the enabled rules. A request is
+  // recorded if a watch cannot show what the rule reads.
   std::vector<webhooks::PolicyNeed> RecordingNeeds(const controllers::Selection& enabled,
                                                    world::Builder& builder) const;
 

@@ -119,7 +119,8 @@ struct Environment : RuntimeOptions {
   std::atomic<std::chrono::steady_clock::time_point> leads_until;
   std::atomic<bool> paused{false};       // nothing may be written but the journal and the Lease
   std::atomic<bool> shows_pause{false};  // like `paused`, but false until the Lease is read
-  // How full the fullest Secret for recorded requests or unfinished work is, from 0 to 1.
+  // The fill level, from 0 to 1, of the fullest Secret that stores recorded requests or unfinished
+  // work.
   std::atomic<double> journal_usage{0};
   std::atomic<std::size_t> scan_problems{0};  // ReportScanner::problems
   std::atomic<std::size_t> polled{0};         // WatchLimit::polled

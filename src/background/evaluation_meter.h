@@ -3,7 +3,7 @@
 
 // Bounds the CPU time of each policy in one evaluation of the controllers, as server::PolicyMeter
 // does for a request. Only Evaluator may use it: elsewhere, an interrupted comparison could replace
-// a generated password. One thread.
+// a generated password. Use it on one thread only.
 
 #include <atomic>
 #include <chrono>

@@ -1,3 +1,6 @@
+// Evaluates policies for the background controllers, with lookups in the cluster. An evaluation
+// that has to wait for a lookup is repeated once the response has arrived.
+
 #include "background/evaluator.h"
 
 #include <algorithm>
@@ -21,7 +24,7 @@
 namespace portcullis::background {
 namespace {
 
-// A policy that the meter has stopped.
+// A policy that the EvaluationMeter has stopped, and the reason.
 struct StoppedPolicy {
   const policy::PolicyInfo* policy = nullptr;
   std::string why;
@@ -99,6 +102,7 @@ void AddErrors(std::span<const StoppedPolicy> stopped, engine::Answer& answer, b
   answer.rows = {rows, end};
 }
 
+// Passes on lookups of Namespaces, and records the newest resourceVersion that they return.
 class NamespaceVersions final : public provider::Namespaces {
  public:
   NamespaceVersions(const provider::Namespaces& source, std::int64_t& newest)

@@ -81,7 +81,7 @@ class Evaluator {
   const PolicyView& view() const { return view_; }
   // Returns a mask for the values of the Secrets that the last evaluation saw.
   input::SecretMask& secrets() { return secrets_; }
-  // The lookups so far.
+  // Returns the lookups made so far, with their responses.
   const lookup::Memo& memo() const { return memo_; }
   // Returns the newest resourceVersion of any Namespace that a policy has read, or 0 if none was
   // read.

@@ -1,3 +1,6 @@
+// Decides whether a change that a watch shows may come from a request that Kyverno would ignore,
+// because its user is excluded or it fails the webhooks' match conditions.
+
 #include "background/excluded_users.h"
 
 #include <algorithm>
@@ -25,6 +28,7 @@ Users UsersNamed(std::string_view name) {
                                                                     : Users::kAnybody;
 }
 
+// Returns the users that the webhooks' match conditions can single out.
 Users UsersOfConditions(const Value& conditions) {
   if (!conditions.is_list()) return Users::kNobody;
   base::Arena arena;

@@ -2,7 +2,8 @@
 #define PORTCULLIS_BACKGROUND_EXCLUDED_USERS_H_
 
 // Kyverno ignores the requests of excluded users, and those that fail the webhooks' match
-// conditions. A watch shows neither the user nor the request. Pure functions.
+// conditions. A watch shows neither the user nor the request, so these pure functions tell whether
+// a change may come from such a request.
 
 #include "background/evaluator.h"
 

@@ -1,3 +1,6 @@
+// Does a dry run of the generate, mutate-existing, cleanup and TTL controllers: it reads the
+// cluster, and reports the objects that they would create, update or delete.
+
 #include "background/plan.h"
 
 #include <algorithm>
@@ -46,6 +49,7 @@ bool IsPartOf(const Value& a, const Value& b, bool is_quantity = false) {
          (is_quantity && read(a, first) && read(b, second) && first == second);
 }
 
+// Returns true if the change is an update that only writes quantities of the spec in another form.
 bool OnlyRespells(const Change& change) {
   base::Arena arena;
   const Value before = ContentOf(change.before, arena);
@@ -60,7 +64,8 @@ class Planner {
   Planner(ClusterClient& client, const PolicyView& view, const PlanSink& sink)
       : client_(client), view_(view), sink_(sink), served_(client.resources()) {}
 
-  // Unless `is_required`, a resource that cannot be listed is not a problem of the plan.
+  // Lists the generated objects ("downstreams") by their labels. Unless `is_required` is set, a
+  // resource that cannot be listed is not reported as a problem.
   void FindDownstreams(bool is_required) {
     cause_ = "generated objects";
     reports_problems_ = is_required;
@@ -182,7 +187,8 @@ class Planner {
     std::string reason;
   };
 
-  // Only the journal knows whether a leader has seen an object together with its trigger.
+  // Notes the generated objects whose trigger is gone. The plan cannot be sure of a deletion,
+  // because only the journal knows whether a leader has seen an object together with its trigger.
   void NoteLostTriggers(const TriggerRule& rule, const std::set<std::string>& lost) {
     for (const std::string& trigger_uid : lost) {
       for (const Downstream& object : downstreams_.at({rule.id, trigger_uid})) {
@@ -226,7 +232,8 @@ class Planner {
     }
   }
 
-  // Mutating policies may add again what an update would remove, and then nothing is written.
+  // Returns the object as it would be stored after the update. Mutating policies may add again what
+  // an update would remove, and then nothing is written.
   Value Admitted(const Change& change, base::Arena& arena) {
     // As in Synchronize, the further fields of a stored spec count as the API server's defaults.
     if (doc::Member(change.before, "spec") != nullptr &&

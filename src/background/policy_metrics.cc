@@ -1,3 +1,5 @@
+// Keeps the Prometheus metrics that count each policy's background writes, errors and backlog.
+
 #include "background/policy_metrics.h"
 
 #include <utility>

@@ -17,7 +17,7 @@
 
 namespace portcullis::background {
 
-// Why a trigger or a downstream is in the backlog.
+// Says why a trigger or a downstream (a generated object) is in the backlog.
 enum class BacklogState : std::uint8_t {
   kPending,    // a trigger that waits for its turn
   kFailed,     // a trigger whose rule keeps failing

@@ -20,7 +20,8 @@ enum class Unrecorded : std::uint8_t {
   kExcluded,  // admitted too, and it triggers nothing, because its user is excluded
 };
 
-// Why a review is allowed without being recorded (triggers/journal/review_screen.h).
+// Says why an AdmissionReview is allowed without being recorded (triggers/journal/review_screen.h).
+// kUnread means that its object could not be read.
 enum class DropReason : std::uint8_t { kExcludedNamespace, kContradictory, kOutdated, kUnread };
 inline constexpr std::array<std::string_view, 4> kDropReasonNames = {
     "excluded_namespace", "contradictory", "outdated", "unread"};
@@ -34,14 +35,14 @@ struct RecordTerms {
   std::chrono::steady_clock::time_point optional_deadline;
 };
 
-// kStored includes an entry that the replica holds until the journal takes it, and a review that is
-// allowed without being recorded.
+// The state of a request's recording. kStored also covers a request that the replica holds until
+// the journal takes it, and a review that is allowed without being recorded.
 enum class Recording : std::uint8_t { kPending, kStored, kFailed };
 struct Receipt : std::atomic<Recording> {
   Receipt() : std::atomic<Recording>(Recording::kPending) {}
 
-  // No rule requires the request, so it is admitted whatever becomes of it. This is set before the
-  // receipt is shared.
+  // True if no rule requires the request, which is then admitted even if recording fails. This is
+  // set before the receipt is shared.
   bool is_optional = false;
 
   // Read the next two only once the state is kFailed.

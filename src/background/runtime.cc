@@ -1,3 +1,7 @@
+// Runs the background controllers of one replica: API discovery, leader election, and starting and
+// stopping the leader's controllers. It also takes admission results and requests from the webhook,
+// and passes them to the controllers.
+
 #include "background/runtime.h"
 
 #include <algorithm>
@@ -67,6 +71,7 @@ std::uint64_t PollPeriod(const controllers::Tuning& tuning) {
   return static_cast<std::uint64_t>(std::min(kLongest, tuning.resync).count());
 }
 
+// Updates the count of polled resources, and logs when polling begins or ends.
 void PublishPolling(Environment& env) {
   const std::size_t polled = env.watch_limit->polled();
   if ((env.polled.exchange(polled) == 0) == (polled == 0)) return;
@@ -247,7 +252,8 @@ void Runtime::Tick() {
   }
   const bool leads = parts.manager && parts.manager->may_write() && env_.view != nullptr &&
                      parts.switches.is_known();
-  // These three seconds are within the five by which the Lease outlasts Election::leads.
+  // Jobs may write for three more seconds. That is safe, because the Lease stays valid for five
+  // seconds after Election::leads turns false.
   env_.leads_until = std::chrono::steady_clock::now() + std::chrono::seconds(leads ? 3 : 0);
   if (!leads) {
     parts.leader.reset();

@@ -71,7 +71,7 @@ class Runtime {
   const std::function<void()> recorded_;
   DropCounts dropped_reviews_{};
   telemetry::Troubles unreadable_triggers_;
-  std::unique_ptr<Parts> parts_;  // thread of the loop only
+  std::unique_ptr<Parts> parts_;  // Use it only on the event loop's thread.
   std::atomic<bool> wants_successes_{false};
   std::atomic<bool> released_{false};
   std::atomic<std::size_t> posted_{0};

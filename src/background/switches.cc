@@ -1,3 +1,5 @@
+// Polls the webhooks' Lease for the annotations that pause the controllers or retry failed work.
+
 #include "background/switches.h"
 
 #include <algorithm>
@@ -36,8 +38,8 @@ void Switches::OnAnswer(const kube::ApiAnswer& answer) {
   env_.complaints.Tell("get " + path_, answer.is_absent() ? "" : answer.problem);
   // Neither an error nor the deletion of the Lease ends a pause.
   if (!answer.ok() && (is_known_ || !(answer.is_absent() || answer.status == 403))) return;
-  // An API server that is starting refuses everybody for a moment, and the Lease may ask for a
-  // pause.
+  // A 403 response is believed only after several tries: an API server that is starting refuses
+  // everybody for a moment, and the Lease may ask for a pause.
   constexpr unsigned kRefusalsOfPermission = 5;
   if (answer.status == 403 && ++refusals_ < kRefusalsOfPermission) return timer_.Start(kPeriod / 4);
   const std::optional<bool> waits =

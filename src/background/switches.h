@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_BACKGROUND_SWITCHES_H_
 #define PORTCULLIS_BACKGROUND_SWITCHES_H_
 
-// Follows the annotations with which an operator steers the controllers. They are on the Lease of
-// the webhooks, beside the emergency stop. --pause-controllers and a running Kyverno pause the
-// controllers too. Thread of the loop only.
+// Polls the annotations with which an operator pauses the controllers or retries failed work. They
+// are on the Lease of the webhooks, beside the emergency stop. --pause-controllers and a running
+// Kyverno pause the controllers too. Use it only on the event loop's thread.
 
 #include <functional>
 #include <string>

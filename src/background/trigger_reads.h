@@ -22,6 +22,7 @@ class TriggerReads {
   void Update();
 
  private:
+  // A resource that the webhook must be allowed to `get`.
   struct Need {
     ResourcePtr resource;
     // One of the policies that need to read the resource. The message names it.

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_BACKGROUND_UNREAD_PARAMETERS_H_
 #define PORTCULLIS_BACKGROUND_UNREAD_PARAMETERS_H_
 
-// The API server can read every parameter of a native policy, so `failurePolicy: Ignore` does not
-// skip the policy there when the reports controller lacks a permission. A pure function.
+// Handles the parameters of native policies that a report scan could not read. The API server can
+// read every parameter, so it does not skip such a policy under `failurePolicy: Ignore`, and the
+// report must not show a skip. The function is pure.
 
 #include <algorithm>
 #include <span>

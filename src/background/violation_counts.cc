@@ -1,3 +1,5 @@
+// Exports a Prometheus gauge that counts, for each policy, the policy reports in which it fails.
+
 #include "background/violation_counts.h"
 
 #include <set>

@@ -1,3 +1,6 @@
+// Maps the kinds that a Kyverno ClusterPolicy or Policy names, such as `Pod/exec`, to API
+// resources.
+
 #include "controllers/classic_kinds.h"
 
 #include "doc/edit.h"

@@ -1,3 +1,5 @@
+// Detects whether Kyverno is running in the cluster, by watching the Leases of its controllers.
+
 #include "controllers/kyverno_watch.h"
 
 #include <ctime>

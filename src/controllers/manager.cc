@@ -1,3 +1,6 @@
+// Ties the controllers' work queues to the leader election: they run only on the leader, and only
+// once its caches are up to date.
+
 #include "controllers/manager.h"
 
 namespace portcullis::controllers {
@@ -17,6 +20,8 @@ void Manager::OnProgress() {
   if (!was_writing_ && may_write()) election_.Hurry();
 }
 
+// Runs after each round of the leader election. It notes whether this replica may write, calls the
+// OnBeat callbacks, and resumes the work queues.
 void Manager::Beat() {
   if (!election_.leads()) {
     has_caught_up_ = nullptr;

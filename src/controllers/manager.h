@@ -39,8 +39,8 @@ class Manager {
   void StayPaused() { stays_paused_ = true; }
   void WaitForKyverno(bool waits) { waits_for_kyverno_ = waits; }
 
-  // Registers `beat` to be called after each round of the leader election, whether or not this
-  // replica is the leader.
+  // Registers a callback that runs after each round of the leader election (a "beat"), whether or
+  // not this replica is the leader.
   void OnBeat(std::function<void()> beat) { beats_.push_back(std::move(beat)); }
   // Creates a work queue that runs only while may_write() is true. The queue lives as long as the
   // manager.
@@ -50,6 +50,7 @@ class Manager {
   void OnProgress();
 
  private:
+  // Runs after each round of the leader election.
   void Beat();
 
   kube::ApiClient& client_;

@@ -1,3 +1,5 @@
+// Detects that another controller keeps undoing one of our writes, and delays the repetitions.
+
 #include "controllers/other_writers.h"
 
 #include <algorithm>
@@ -6,6 +8,7 @@
 namespace portcullis::controllers {
 namespace {
 
+// A write that nobody undoes for this long is forgotten.
 constexpr std::chrono::minutes kWriteStands(5);
 constexpr unsigned kUndoneBeforePause = 2;
 

@@ -1,3 +1,5 @@
+// Tests the backoff of a write that another controller keeps undoing.
+
 #include "controllers/other_writers.h"
 
 #include <gtest/gtest.h>

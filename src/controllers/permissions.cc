@@ -1,3 +1,6 @@
+// Builds the SubjectAccessReviews that check the RBAC permissions which policies need, and the
+// messages for missing permissions.
+
 #include "controllers/permissions.h"
 
 #include <cstddef>

@@ -1,3 +1,6 @@
+// Runs each cleanup policy when its cron schedule is due, records Events for the deletions, and
+// stores the time of the run in the policy's status.
+
 #include "background/cleanup/cleanup_controller.h"
 
 #include <algorithm>
@@ -63,7 +66,8 @@ base::Result<void> CleanUp(Environment& env, const Writer& writer, const PolicyV
 // Runs the policy if it is due, and updates `last` and the number of failed `attempts` since.
 base::Result<void> RunIfDue(Environment& env, const Writer& writer, const PolicyView& view,
                             const PolicyEntry& policy, std::int64_t& last, unsigned& attempts) {
-  // One object that cannot be deleted must not turn a nightly policy into a continuous one.
+  // A failed run is tried at most this often, because one object that cannot be deleted must not
+  // turn a nightly policy into a continuous one.
   constexpr unsigned kMaxRuns = 4;
   base::Arena arena;
   PC_ASSIGN(const Value stored, CurrentPolicy(env.client, policy, arena));

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_BACKGROUND_CLEANUP_CLEANUP_CONTROLLER_H_
 #define PORTCULLIS_BACKGROUND_CLEANUP_CLEANUP_CONTROLLER_H_
 
-// Runs cleanup policies on their schedules, on the leader. `status.lastExecutionTime` carries the
-// schedule over a restart; missed times lead to one run. Thread of the loop only.
+// Runs cleanup policies on their cron schedules, on the leader. The time of the last run is stored
+// in `status.lastExecutionTime`, so it survives a restart. After several missed runs, a policy runs
+// once. Use it only on the event loop's thread.
 
 #include <cstdint>
 #include <map>

@@ -1,3 +1,6 @@
+// Deletes the objects that a cleanup policy selects, or whose TTL label has expired. If there is a
+// cleanup account, it deletes only what RBAC allows that account to delete.
+
 #include "background/cleanup/deletion.h"
 
 #include <algorithm>
@@ -105,8 +108,8 @@ base::Result<void> Deleter::Authorize(const ObjectRef& ref, const controllers::P
 base::Result<void> Deleter::Expire(const ResourcePtr& resource, const Value& object) {
   const std::optional<std::int64_t> expiry = ExpiryOf(object);
   if (!expiry || *expiry > NowSeconds()) return {};
-  // An exception for containers outlives its expiry: it guards the images of the Pods that it
-  // admitted.
+  // A PolicyException for containers is kept after its expiry, because it still restricts the
+  // images of the Pods that it admitted.
   if (resource->kind == "PolicyException" && model::DecodeException(object).containers) return {};
   // The API server rejects an unknown value, so a misspelt Orphan deletes no dependents.
   const std::string_view propagation = FieldAt(object, {"metadata", "annotations"})

@@ -1,3 +1,5 @@
+// Watches the objects that have the label cleanup.kyverno.io/ttl, and deletes them when it expires.
+
 #include "background/cleanup/ttl_controller.h"
 
 #include <algorithm>
@@ -59,7 +61,8 @@ void TtlController::Watch(const ResourcePtr& resource) {
       });
 }
 
-// The wall clock can jump, so long waits are taken in parts.
+// Queues the object for its expiry time. It waits at most ten minutes at once, because the wall
+// clock can jump.
 void TtlController::Schedule(const std::string& key, std::int64_t expiry) {
   queue_.Hurry(
       key,

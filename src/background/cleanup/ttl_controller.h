@@ -2,7 +2,7 @@
 #define PORTCULLIS_BACKGROUND_CLEANUP_TTL_CONTROLLER_H_
 
 // Deletes objects whose label cleanup.kyverno.io/ttl has expired, on the leader. It watches the
-// labelled objects of every resource that it may delete. Thread of the loop only.
+// labelled objects of every resource that it may delete. Use it only on the event loop's thread.
 
 #include <cstdint>
 #include <map>

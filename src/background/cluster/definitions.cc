@@ -1,3 +1,5 @@
+// Reads whether a CustomResourceDefinition exists, when it was created, and if it is being deleted.
+
 #include "background/cluster/definitions.h"
 
 #include "background/cluster/objects.h"

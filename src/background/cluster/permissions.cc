@@ -1,3 +1,5 @@
+// Asks the API server, with access reviews and rules reviews, what RBAC allows.
+
 #include "background/cluster/permissions.h"
 
 #include <algorithm>

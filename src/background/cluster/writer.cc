@@ -1,3 +1,6 @@
+// Creates, updates and deletes objects for the background controllers. Updates and deletions carry
+// the object's UID and resourceVersion, so that they fail if it has changed meanwhile.
+
 #include "background/cluster/writer.h"
 
 #include <algorithm>
@@ -11,6 +14,8 @@ namespace {
 
 using doc::Value;
 
+// Fails if the object's name is invalid, if a namespaced policy would write outside its namespace,
+// or if writing is not allowed now.
 base::Result<void> CheckWrite(const Writer& writer, const ObjectRef& ref) {
   if (!ref.is_valid())
     return base::Error(base::ErrorCode::kInvalid,
@@ -26,6 +31,8 @@ base::Result<void> CheckWrite(const Writer& writer, const ObjectRef& ref) {
 // This timeout, in milliseconds, is longer than the API server's own.
 constexpr std::uint64_t kWriteTimeout = 40'000;
 
+// Sends a create or an update, and returns the stored object. In a dry-run plan, it only reports
+// the change.
 base::Result<Value> Store(const Writer& writer, const Change& change, const WriteOptions& options,
                           base::Arena& arena) {
   const ObjectRef& ref = change.object;

@@ -21,7 +21,7 @@
 
 namespace portcullis::background {
 
-// A write that a plan found. Values are valid during the callback.
+// A write that a dry-run plan has found. Its values are valid only during the callback.
 struct Change {
   enum class Verb : std::uint8_t { kCreate, kUpdate, kDelete };
   Verb verb = Verb::kCreate;

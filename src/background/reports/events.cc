@@ -1,3 +1,6 @@
+// Writes Kubernetes Events about policy results, at a limited rate. A repeated event raises the
+// count in the `series` of the existing Event.
+
 #include "background/reports/events.h"
 
 #include <algorithm>

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_BACKGROUND_REPORTS_EVENTS_H_
 #define PORTCULLIS_BACKGROUND_REPORTS_EVENTS_H_
 
-// Writes Kyverno's events. Repeats raise the count of one Event, and both the rate and the queue
-// are limited. Thread of the loop only; destroy it together with the client.
+// Writes Kubernetes Events in Kyverno's format. A repeated event raises the count of one Event, and
+// both the rate and the queue are limited. Use the recorder only on the event loop's thread, and
+// destroy it together with the client.
 
 #include <cstddef>
 #include <cstdint>

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_BACKGROUND_REPORTS_NATIVE_POLICIES_H_
 #define PORTCULLIS_BACKGROUND_REPORTS_NATIVE_POLICIES_H_
 
-// The ValidatingAdmissionPolicies and MutatingAdmissionPolicies that ask for reports. The API
-// server enforces them, so the webhook does not load them. Thread of the loop only.
+// Watches and compiles the ValidatingAdmissionPolicies and MutatingAdmissionPolicies that ask for
+// reports. The API server enforces them, so the webhook does not load them. Use it only on the
+// event loop's thread.
 
 #include <deque>
 #include <functional>

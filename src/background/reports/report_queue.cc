@@ -1,3 +1,6 @@
+// The work queue of objects whose PolicyReport may be out of date. An object is queued by a scan,
+// or with an "observation": the results of an admission request or of a rule that it triggered.
+
 #include "background/reports/report_queue.h"
 
 #include <utility>
@@ -70,8 +73,8 @@ void ReportQueue::Observe(const ObjectRef& object, Observation observation) {
     return one.policy->Scans(one.type) || !IsReported(*one.policy, one.type, env_.tuning);
   });
   if (observation.findings.empty()) return;
-  // Each run of a rule offers to correct an earlier error in the report. These corrections must
-  // leave room in the queue for real results.
+  // After each run, a rule sends a result that only replaces an earlier error in the report. These
+  // corrections must leave room in the queue for real results.
   if (observation.only_corrects && (scanner_ == nullptr || findings_ >= kMaxFindings / 2 ||
                                     !scanner_->MayShowError(object.ns, observation.uid)))
     return;

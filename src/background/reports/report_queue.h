@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_BACKGROUND_REPORTS_REPORT_QUEUE_H_
 #define PORTCULLIS_BACKGROUND_REPORTS_REPORT_QUEUE_H_
 
-// The objects whose reports may be out of date. Every replica writes the results of its own
-// admission requests; the leader adds scans. Thread of the loop only.
+// Queues the objects whose reports may be out of date, and updates those reports. Every replica
+// writes the results of its own admission requests; the leader adds scans. Use it only on the event
+// loop's thread.
 
 #include <cstddef>
 #include <cstdint>
@@ -88,7 +89,8 @@ class ReportQueue {
   static Outcome Write(const Item& item, const Listed& listed, ReportSync& sync,
                        ClusterClient& client, ReportSync::Hints hints);
   void Reconcile(const std::string& key, const controllers::WorkQueue::Done& done);
-  // Returns whether to try again.
+  // Handles the outcome of an attempt to update a report. Returns true if the attempt must be
+  // repeated.
   bool Finish(const std::string& key, const Item& item, const Outcome& outcome);
 
   Environment& env_;

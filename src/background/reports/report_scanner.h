@@ -2,7 +2,8 @@
 #define PORTCULLIS_BACKGROUND_REPORTS_REPORT_SCANNER_H_
 
 // Finds the reports that are out of date, on the leader. It keeps a hash of each object and of each
-// report, and reads objects only to evaluate them. Thread of the loop only.
+// report, and reads objects only to evaluate them. A "pass" is a scan of the objects of one
+// resource, page by page. Use it only on the event loop's thread.
 
 #include <array>
 #include <cstddef>

@@ -1,3 +1,6 @@
+// Brings one object's PolicyReport up to date: it merges the results of a scan with those from
+// admission ("observations"), and then creates, updates or deletes the report.
+
 #include "background/reports/report_sync.h"
 
 #include <algorithm>

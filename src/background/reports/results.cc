@@ -1,3 +1,6 @@
+// Evaluates policies on a stored object for a background scan, and turns the outcomes into entries
+// of a PolicyReport's `results`.
+
 #include "background/reports/results.h"
 
 #include <algorithm>
@@ -39,7 +42,7 @@ Value Subject::ToValue(base::Arena& arena) const {
 
 Finding Finding::Of(const PolicyEntry& policy, const policy::ResultRow& row,
                     const input::SecretMask& secrets) {
-  // One policy must not make a report too large for the others.
+  // Texts are cut to this length, so that one policy cannot make a report too large for the others.
   constexpr std::size_t kMaxText = 8192;
   Finding out;
   out.policy = &policy;
@@ -117,13 +120,14 @@ bool ScansType(const PolicyEntry& policy, RuleType type, const controllers::Tuni
   return policy.Scans(type) && policy.Has(type) && IsReported(policy, type, tuning);
 }
 
-// Mutations and classic image rules are evaluated in the mutating phase, each policy on the stored
-// object.
+// Returns true for mutations and classic image rules. A scan evaluates them in the mutating phase,
+// one policy at a time, so that each sees the stored object.
 bool IsScannedAlone(const PolicyEntry& policy, RuleType type) {
   return type == RuleType::kMutate ||
          (type == RuleType::kVerifyImages && policy.info->type->has_rules);
 }
 
+// Evaluates one policy's mutating phase on a stored object, and appends the results to `out`.
 base::Result<void> ScanAlone(Evaluator& evaluator, const PolicyEntry& policy,
                              match::AdmissionRequest request, std::vector<Finding>& out) {
   engine::Options options;

@@ -1,3 +1,7 @@
+// Creates, updates and deletes the ValidatingAdmissionPolicies, MutatingAdmissionPolicies and
+// bindings that are generated from Kyverno policies. It also decides when such a native policy
+// replaces the Kyverno policy's webhook.
+
 #include "controllers/native/native_controller.h"
 
 #include <set>
@@ -24,6 +28,8 @@ constexpr std::uint64_t kHandOverMilliseconds = 3'000;
 // for a change to RBAC or to another owner's object.
 constexpr std::uint64_t kRetryRefusedMilliseconds = 30'000;
 
+// Returns the webhook configurations, as JSON, without the webhooks whose URL path has one of the
+// `revisions`. A configuration with no webhook left is dropped.
 std::vector<std::string> WithoutWebhooks(const std::vector<std::string>& configurations,
                                          const std::set<std::string_view>& revisions) {
   std::vector<std::string> out;

@@ -1,3 +1,6 @@
+// Watches the generated ValidatingAdmissionPolicies, MutatingAdmissionPolicies and their bindings,
+// and keeps a fingerprint of each spec that ignores the API server's defaults.
+
 #include "controllers/native/native_objects.h"
 
 #include <algorithm>
@@ -19,6 +22,7 @@ constexpr std::string_view kNativeResources[] = {
     "validatingadmissionpolicies", "validatingadmissionpolicybindings", "mutatingadmissionpolicies",
     "mutatingadmissionpolicybindings"};
 
+// Returns true if the field is empty, or has the default that the API server fills in.
 bool IsDefaultField(std::string_view name, const Value& value) {
   if (value.is_map() || value.is_list()) return value.size() == 0;
   if (!value.is_string()) return value.is_null();
@@ -42,6 +46,7 @@ Value WithoutDefaults(const Value& value, base::Arena& arena) {
   return fields.Build(arena);
 }
 
+// Returns the owner reference that names a Kyverno policy, or an empty map.
 Value PolicyOwner(const Value& object) {
   for (const Value& owner : doc::Items(doc::MapAt(object, "metadata"), "ownerReferences")) {
     const std::string_view version = owner.StringAt("apiVersion");

@@ -1,3 +1,6 @@
+// Translates a Kyverno policy and its exceptions into a ValidatingAdmissionPolicy or
+// MutatingAdmissionPolicy with a binding, or says why that is impossible.
+
 #include "controllers/native/translate.h"
 
 #include <algorithm>
@@ -31,6 +34,7 @@ using policy::kyverno::IsEnabled;
 using policy::kyverno::SpecOf;
 using FieldNames = std::initializer_list<std::string_view>;
 
+// Returns true if the field is set, and is neither empty nor false.
 bool HasContent(const Value& object, std::string_view field) {
   const Value* value = doc::Member(object, field);
   if (value == nullptr || value->is_null()) return false;

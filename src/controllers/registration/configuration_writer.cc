@@ -1,3 +1,6 @@
+// Reconciles one ValidatingWebhookConfiguration or MutatingWebhookConfiguration. If the API server
+// refuses it, dry runs find the parts to omit. Webhooks that the API server weakens are reported.
+
 #include "controllers/registration/configuration_writer.h"
 
 #include <algorithm>
@@ -30,6 +33,7 @@ bool RefusesContent(const kube::ApiAnswer& answer) {
   return answer.is_refused() && answer.status != 401 && !answer.is_absent();
 }
 
+// Returns a message that says what follows from the API server's refusal of this part.
 std::string ConsequenceOf(const ConfigurationPart& part, const Omission& omission) {
   std::string effect = "it is left out";
   if (part.type == ConfigurationPart::Type::kPolicy) effect = "the policy is not enforced";

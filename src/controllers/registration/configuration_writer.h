@@ -52,6 +52,7 @@ class ConfigurationWriter {
     std::string service;              // NAMESPACE/NAME
     bool fails_open;                  // every webhook gets failurePolicy Ignore
   };
+  // The desired state of the configuration.
   struct Wish {
     std::shared_ptr<const LoadedState> state;  // Null if no configuration should exist.
     std::string authorities;                   // the CA bundle; see ChangeOf()

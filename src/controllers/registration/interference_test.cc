@@ -1,3 +1,6 @@
+// Tests how webhook registration copes with an API server that refuses or edits parts of a webhook
+// configuration.
+
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -1,3 +1,7 @@
+// Plans the webhooks for only some of the policies, after the API server has refused the
+// configuration for all of them (the "full plan"). A "need" (PolicyNeed) holds the rules, selectors
+// and settings that one policy requires of its webhook.
+
 #include "controllers/registration/partial_planner.h"
 
 #include <algorithm>
@@ -23,6 +27,7 @@ namespace {
 using doc::Value;
 using webhooks::PolicyNeed;
 
+// Returns the match conditions that the policy asks to have in its webhook.
 std::span<const Value> OwnConditions(const PolicyNeed& need) {
   return need.filter.conditions.is_list() ? need.filter.conditions.as_list()
                                           : std::span<const Value>();
@@ -60,8 +65,8 @@ std::optional<match::Rule> CommonRule(match::Rule a, const match::Rule& b) {
   return overlaps ? std::optional(std::move(a)) : std::nullopt;
 }
 
-// Removes from `need` everything that none of the `stored` webhooks has. Our server still applies
-// the selectors and conditions that are removed here.
+// Removes from `need` the rules, selectors and conditions that none of the `stored` webhooks has.
+// Our server still applies the selectors and conditions that are removed here.
 void LimitToStored(PolicyNeed& need, std::span<const Value> stored, const schema::TypeTable& types,
                    base::Arena& arena) {
   const std::vector<match::Rule> wanted =
@@ -228,6 +233,8 @@ Value PartialPlanner::Webhooks(bool mutating, const Names& left_out, const Names
   return doc::ListBuilder().Build(arena);
 }
 
+// Sets the revision in each planned webhook's URL path. A webhook with the same policies as one of
+// the full plan gets that webhook's revision.
 void PartialPlanner::Pin(std::vector<webhooks::HookPlan>& plans) const {
   std::map<Names, std::string> revisions;
   // A replica updates its policies when it sees a new revision. So the revision of the partial

@@ -33,8 +33,8 @@ class PartialPlanner {
   // The policies of each webhook of the full plan, by revision.
   using FullPlan = std::map<std::string, Names, std::less<>>;
 
-  // `needs` describes what each policy of the full plan needs. The planner copies the values that
-  // `needs` and `target` refer to.
+  // Each of `needs` says which requests and webhook settings a policy of the full plan requires.
+  // The planner copies the values that `needs` and `target` refer to.
   PartialPlanner(std::shared_ptr<const engine::Snapshot> snapshot, webhooks::WebhookTarget target,
                  std::vector<webhooks::PolicyNeed> needs, FullPlan full_plan);
 

@@ -1,3 +1,6 @@
+// Finds the parts of a webhook configuration that the API server refuses, by bisecting with dry
+// runs. A "control" run adds no suspect part back, and so checks that writing works at all.
+
 #include "controllers/registration/refusal_search.h"
 
 #include <cstddef>

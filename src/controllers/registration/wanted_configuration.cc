@@ -1,3 +1,6 @@
+// Builds the JSON of the webhook configuration that the policies need, either whole or without the
+// parts that the API server refuses.
+
 #include "controllers/registration/wanted_configuration.h"
 
 #include <map>
@@ -19,6 +22,7 @@ namespace {
 using doc::Value;
 using PartType = ConfigurationPart::Type;
 
+// Returns the configuration with failurePolicy Ignore in every webhook.
 Value FailingOpen(const Value& configuration, base::Arena& arena) {
   std::vector<Value> hooks;
   for (const Value& hook : doc::Items(configuration, "webhooks"))

@@ -1,3 +1,6 @@
+// Compares a webhook configuration as it was sent with what the API server stored, to find webhooks
+// that were removed or weakened, for example by a narrower namespaceSelector.
+
 #include "controllers/registration/webhook_edits.h"
 
 #include <algorithm>
@@ -68,6 +71,8 @@ std::map<std::string_view, LabelDemand> LabelDemandsOf(const Value* selector) {
   return out;
 }
 
+// Returns true if the rules of the stored webhook match every request that the sent one's rules
+// match.
 bool KeepsRules(const Value& sent, const Value& stored, const schema::TypeTable& types) {
   const std::vector<match::Rule> kept = RulesOfWebhook(stored, types);
   return std::ranges::all_of(RulesOfWebhook(sent, types), [&](match::Rule rule) {
@@ -94,6 +99,7 @@ std::int64_t TimeoutOfWebhook(const Value& webhook) {
   return seconds != nullptr && seconds->is_int() ? seconds->as_int() : 10;
 }
 
+// Returns the names of the fields in which the stored webhook may be weaker than the sent one.
 std::vector<std::string_view> WeakeningFields(const Value& sent, const Value& stored,
                                               const schema::TypeTable& types) {
   std::vector<std::string_view> out;

@@ -1,3 +1,6 @@
+// Checks that the API server can reach the webhook. The leader periodically creates a Lease as a
+// dry run, and looks for the webhook's answer in the response.
+
 #include "controllers/registration/webhook_probe.h"
 
 #include <algorithm>
@@ -40,6 +43,7 @@ std::string WebhookProbe::Annotation(std::string_view stored) {
   return verdict_ == Verdict::kCalled ? "true" : "false";
 }
 
+// Runs after each round of the leader election, and sends a probe if one is due.
 void WebhookProbe::OnBeat() {
   const bool has_led = std::exchange(leads_, election_.leads());
   if (!leads_ || election_.is_off()) {

@@ -43,6 +43,7 @@ class WebhookProbe {
  private:
   enum class Verdict : std::uint8_t { kUnknown, kCalled, kNotCalled };
 
+  // Runs after each round of the leader election, and sends a probe if one is due.
   void OnBeat();
   void OnAnswer(const kube::ApiAnswer& answer);
   void SetVerdict(Verdict verdict);

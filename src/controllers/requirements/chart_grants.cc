@@ -1,3 +1,6 @@
+// Turns what policies require, such as RBAC rules and lookups, into values of the Helm chart, and
+// checks whether given values meet a requirement. A "grant" is one such change of the values.
+
 #include "controllers/requirements/chart_grants.h"
 
 #include <algorithm>
@@ -42,6 +45,7 @@ bool IsInView(const KindResource& resource) {
   return std::ranges::count(kViewed, lookup::LookUpName(resource.group, resource.resource)) != 0;
 }
 
+// Returns true if the chart grants this verb as soon as the controller is enabled.
 bool IsGrantedWithController(const Requirement& rule, std::string_view verb) {
   const KindResource& resource = rule.permission.resource;
   if (rule.permission.is_for_cleanup || (verb != "get" && verb != "list" && verb != "watch"))

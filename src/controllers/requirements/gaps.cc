@@ -1,3 +1,6 @@
+// Finds the controllers, RBAC permissions and flags that a policy needs but this installation lacks
+// ("gaps"), and suggests the Helm values that add them.
+
 #include "controllers/requirements/gaps.h"
 
 #include <algorithm>

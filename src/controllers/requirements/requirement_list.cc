@@ -1,3 +1,6 @@
+// Collects the RBAC rules, lookups and other settings that one policy needs. A setting that would
+// allow more than the policy needs gets a "risk", a sentence that warns the operator.
+
 #include "controllers/requirements/requirement_list.h"
 
 #include <algorithm>
@@ -42,6 +45,7 @@ bool IsSpelledOut(std::string_view text) {
 
 bool IsPattern(std::string_view text) { return text.find_first_of("*?") != std::string_view::npos; }
 
+// Returns the name, or "" (all names) if it has a variable or a wildcard.
 std::string OneNameOrAll(const std::string& text) {
   return IsSpelledOut(text) && !IsPattern(text) ? text : std::string();
 }

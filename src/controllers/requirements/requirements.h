@@ -20,7 +20,7 @@ struct ControllerName {
   std::string_view flag;   // the name in --controllers
   std::string_view value;  // the key below the chart value `controllers`
   bool Selection::* is_enabled;
-  // Whether the controller deletes objects. It is then limited by the permissions of the cleanup
+  // True if the controller deletes objects. It is then limited by the permissions of the cleanup
   // account, and lacks the ClusterRole `view`.
   bool deletes = false;
 };
@@ -57,8 +57,8 @@ struct Requirement {
   // A whole sentence that says why granting the requirement would hand out more trust than this
   // policy needs. It is empty if there is no such risk.
   std::string_view risk = {};
-  bool is_essential = true;  // Whether the policy cannot do its own work without the requirement.
-  bool computes_namespace = false;  // Whether the policy computes the namespace of this lookup.
+  bool is_essential = true;  // True if the policy cannot do its own work without the requirement.
+  bool computes_namespace = false;  // True if the policy computes this lookup's namespace.
 
   bool has_wildcard() const {
     return (permission.resource.group + permission.resource.resource).find('*') !=
