@@ -1,3 +1,5 @@
+// Looks up the help text that an editor shows for a field of a policy or test file.
+
 #include "editor/descriptions.h"
 
 #include <algorithm>
@@ -7,12 +9,15 @@
 namespace portcullis::editor {
 namespace {
 
+// Returns the text before the first `separator`, and removes it and the separator from `text`.
 std::string_view TakeUntil(std::string_view& text, char separator) {
   const std::string_view part = text.substr(0, text.find(separator));
   text.remove_prefix(std::min(part.size() + 1, text.size()));
   return part;
 }
 
+// Parses descriptions.txt. Each line has comma-separated field paths, a space, and their
+// description.
 std::map<std::string_view, std::string_view> ReadDescriptions() {
   std::map<std::string_view, std::string_view> out;
   for (std::string_view rest = kDescriptionLines; !rest.empty();) {

@@ -1,3 +1,6 @@
+// Builds the JSON Schemas with which editors complete and check policy, test and configuration
+// files.
+
 #include "editor/json_schemas.h"
 
 #include <algorithm>
@@ -123,6 +126,8 @@ class FileSchemas : SchemaNodes {
   }
 
  private:
+  // Returns a schema for one of `values`. With `allows_others`, the values are only suggestions,
+  // and any string is valid.
   Value Choice(std::span<const std::string_view> values, bool allows_others,
                std::string_view path) const {
     const Value known = Object({{"enum", Texts(values)}});

@@ -1,3 +1,6 @@
+// Converts the schema of a Kubernetes kind, or a table of a file's fields, into JSON Schema for
+// editors.
+
 #include "editor/schema_nodes.h"
 
 #include <cctype>

@@ -1,3 +1,6 @@
+// Simulates the API server's admission of the objects that `test --gaps` makes up: it applies
+// defaults and mutations, and then asks one validating policy.
+
 #include "gaps/admission.h"
 
 #include <algorithm>
@@ -20,6 +23,7 @@ namespace {
 using doc::Value;
 using policy::Outcome;
 
+// Returns the values that the API server would set in a new object, such as its creation time.
 apiserver::ServerFacts ServerFactsOf(const match::AdmissionRequest& request,
                                      const provider::Clock& clock, base::Arena& arena) {
   const std::string now = go::FormatRfc3339({clock.NowNanoseconds() / 1'000'000'000, 0});

@@ -20,14 +20,15 @@ namespace portcullis::gaps {
 
 using testfile::Move;
 
-// One part of a failing object that may be its violation, such as a container.
+// One part of a failing object that may be the cause of its policy violation, such as a container.
+// The functions below put the part where the policy's test has it, or into the new place.
 struct Suspect {
   // A function that returns a copy of `object` with `part` in one particular place.
   using Place = std::function<doc::Value(const doc::Value& object, const doc::Value& part)>;
 
   doc::Value part;
-  // Candidates for the base, which is an object without the violation. They are tried in this
-  // order.
+  // Versions of the object that may be free of the violation, to which `part` can be added. They
+  // are tried in this order.
   std::vector<doc::Value> bases;
   Place in_tested_place;
   Place in_new_place;

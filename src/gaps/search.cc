@@ -1,3 +1,6 @@
+// Implements `test --gaps`. It moves a violation from a policy's own tests to another place, such
+// as an init container, and reports a gap if the policy then admits the object.
+
 #include "gaps/search.h"
 
 #include <algorithm>
@@ -23,6 +26,7 @@ using policy::Outcome;
 using policy::PolicyInfo;
 using enum Decision::Kind;
 
+// A case is one resource of the policy's test. These limit how many cases are tried for a policy.
 constexpr std::size_t kMostFailingCases = 7;
 constexpr std::size_t kMostPassingCases = 2;
 
@@ -121,7 +125,7 @@ std::string HelpFor(Move move, const policy::ResultRow& failure, const Value& ob
   return {};
 }
 
-// Tries all moves on one policy.
+// Tries all moves on one policy. search.h defines the base, the control and the variant.
 class PolicySearch {
  public:
   PolicySearch(const LoadedTest& test, const TestedPolicies& policies, const PolicyInfo& policy,
@@ -243,7 +247,8 @@ class PolicySearch {
     return known_bases_.emplace_back(object, IsValid(object) && admits()).second;
   }
 
-  // Returns true if the suspect is admitted in its new place. The control must have failed.
+  // Returns true if the suspected part is admitted in its new place. Call it only after the policy
+  // has failed the same part in its tested place.
   bool IsGap(const Suspect& suspect, const Value& base) {
     const Value control = suspect.in_tested_place(base, suspect.part);
     // A good container must pass without the fields that the new place forbids. Otherwise no

@@ -1,3 +1,6 @@
+// Turns command-line paths into the manifests that would reach the cluster, and records what could
+// not be checked. A release is a Flux or Argo CD object that deploys other objects.
+
 #include "project/repository_reader.h"
 
 #include <algorithm>
@@ -241,6 +244,8 @@ void RepositoryReader::ReportRepeats(const InputPaths& inputs,
     AddAsWarnings(RepeatsInChart(std::move(templates)), problems);
 }
 
+// Warns of mistakes that keep a Flux Kustomization from applying anything, if they lie among the
+// inputs.
 void RepositoryReader::ReportObstacles(input::Diagnostics& problems) {
   const std::vector<GitOpsIndex::Object> releases = index_.OfKind("Kustomization");
   for (const GitOpsIndex::Object& release : releases) {
@@ -393,8 +398,9 @@ Deployers RepositoryReader::DeployersOf(const input::Document& document,
 std::string RepositoryReader::RepairerOf(const input::Document& document,
                                          const InvalidField& field) {
   dependent_.emplace(document.input);
-  // If an invalid object causes only a warning, a field with a `${variable}` needs no repairer. It
-  // is enough that the release that sets the variable is reported as unchecked.
+  // If an invalid object causes only a warning, nothing that could correct a field with a
+  // `${variable}` is looked for. It is enough that the release that sets the variable is reported
+  // as unchecked.
   const doc::Value* value = doc::Lookup(document.root, field.path);
   const bool fails = options_.validates || (options_.fails_invalid && !options_.reads_as_version_2);
   if (!fails && value != nullptr && value->is_string() &&

@@ -1,3 +1,6 @@
+// Makes up the cluster objects that policies look up while `diff` searches for requests that the
+// old and new policies treat differently. A case is one such made-up request.
+
 #include "search/cluster.h"
 
 #include <algorithm>
@@ -11,8 +14,9 @@ namespace {
 using doc::Value;
 using provider::Lookup;
 
-// Merges the tree `from` into `to`. Policies often index a map by the request's namespace or name
-// and parse the value as a list, so such constants are added for indexed maps.
+// Merges `from` into `to`. Both are trees of the fields that policies read. Policies often index a
+// map by the request's namespace or name and parse the value as a list, so such constants are added
+// for indexed maps.
 void AddReads(const Read& from, Read& to) {
   to.constants.insert(from.constants.begin(), from.constants.end());
   if (from.is_indexed) to.constants.insert({"default", "example", R"(["a"])"});

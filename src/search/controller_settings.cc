@@ -1,3 +1,6 @@
+// Compares the old and new policies' settings that affect only the background controllers, such as
+// `synchronize` and `schedule`, for `diff`.
+
 #include "search/controller_settings.h"
 
 #include <map>
@@ -46,6 +49,7 @@ SettingsByRule LaterSettingsOf(const world::PolicySources& policies) {
 using SettingValues =
     std::map<std::string_view, std::multiset<std::pair<std::string, std::string>>>;
 
+// Returns the settings of `own`, in a form that can be compared with those of `other`.
 SettingValues ValuesBeside(const SettingsByRule& own, const SettingsByRule& other) {
   SettingValues out;
   for (const auto& [rule, settings] : own) {

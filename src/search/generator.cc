@@ -1,3 +1,7 @@
+// Makes up admission requests ("cases") for `diff` by changing the fields that policies read at
+// random, and repairs objects that the API server would reject. A slot is one field that can be
+// changed.
+
 #include "search/generator.h"
 
 #include <algorithm>
@@ -12,6 +16,7 @@ namespace {
 using doc::Value;
 using schema::NodeKind;
 
+// Returns the schema, or null if it does not fix the value's type.
 const schema::Schema* Typed(const schema::Schema* schema) {
   const bool is_free = schema == nullptr || schema->kind == NodeKind::kAny ||
                        schema->kind == NodeKind::kRaw || schema->kind == NodeKind::kSchemaOr;

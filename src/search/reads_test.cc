@@ -1,3 +1,5 @@
+// Tests which fields and constants the search of `diff` takes from a policy.
+
 #include "search/reads.h"
 
 #include <gtest/gtest.h>

@@ -1,3 +1,6 @@
+// Searches for valid objects that the old and new policies (the two "sides") treat differently, for
+// `diff`. A case is one made-up admission request. `gaps` are notes on what was not searched.
+
 #include "search/search.h"
 
 #include <algorithm>
@@ -119,6 +122,7 @@ class Search {
     std::size_t distance = 0;  // how far the case is from being admitted
     std::vector<RecordedLookup> recorded_lookups;
   };
+  // The generator and the kept cases of one kind of object.
   struct Pool {
     Generator generator;
     std::vector<Kept> cases;
@@ -165,6 +169,7 @@ class Search {
       return Try(pool, next);
     }
     const Kept* parent = &pool.cases[Below(random_, pool.cases.size())];
+    // Draw up to five more cases, and vary the one that is nearest to being admitted.
     for (std::size_t rivals = Below(random_, 6); rivals > 0; --rivals) {
       const Kept& rival = pool.cases[Below(random_, pool.cases.size())];
       if (rival.distance < parent->distance) parent = &rival;

@@ -1,3 +1,6 @@
+// Chooses the kinds of object that the search of `diff` makes up, from what the old and new
+// policies match.
+
 #include "search/targets.h"
 
 #include <algorithm>
@@ -7,6 +10,7 @@
 namespace portcullis::search {
 namespace {
 
+// Collects the kinds that the policies match, and notes on what the search cannot try.
 class TargetFinder {
  public:
   TargetFinder(const schema::TypeTable& types, const Options& options, base::Arena& arena)

@@ -1,3 +1,6 @@
+// Evaluates one made-up admission request (a "case") under the old and the new policies, for
+// `diff`. If they decide differently, it reduces the request to the fields that matter.
+
 #include "search/trial.h"
 
 #include <algorithm>
@@ -68,6 +71,7 @@ bool IsSameObject(const Value& a, const Value& b) {
   return identity(a) == identity(b);
 }
 
+// Returns true if the Pod has the volume that holds its service account token.
 bool HasToken(const Value& pod) {
   const Value* spec = doc::Member(pod, "spec");
   return spec != nullptr && std::ranges::any_of(doc::Items(*spec, "volumes"), [](const Value& v) {
@@ -75,6 +79,8 @@ bool HasToken(const Value& pod) {
          });
 }
 
+// Returns the decision for an update that a webhook admits although the report has enforced
+// failures. Those failures are left out, except for policies that run only in the background.
 Decision DecisionOfAdmitted(engine::Answer report, const Value& object) {
   std::vector<policy::ResultRow> rows(report.rows.begin(), report.rows.end());
   std::erase_if(rows, [](const policy::ResultRow& row) {

@@ -1,3 +1,6 @@
+// Chooses the values that the search of `diff` tries in a field: values at and around a policy's
+// constants, and small valid examples.
+
 #include "search/values.h"
 
 #include <algorithm>
@@ -109,6 +112,8 @@ void AddAddresses(std::string_view text, std::vector<std::string>& out) {
   out.push_back(address.ToString());
 }
 
+// Returns texts to try in a field: the policy's constants, values next to them, and combinations of
+// both.
 std::vector<std::string> TextsNear(const std::set<std::string>& constants, Random& random) {
   std::vector<std::string> out;
   for (const std::string& constant : constants) {
@@ -139,6 +144,7 @@ std::vector<std::string> TextsNear(const std::set<std::string>& constants, Rando
   return out;
 }
 
+// Guesses the type of a field without a schema, from the constants that policies compare it with.
 NodeKind KindOfConstants(const std::set<std::string>& constants) {
   if (constants.contains("true") || constants.contains("false")) return NodeKind::kBoolean;
   const auto is_number = [](const std::string& text) {

@@ -1,3 +1,5 @@
+// Tests the values that the search of `diff` derives from a policy's constants.
+
 #include "search/values.h"
 
 #include <gtest/gtest.h>

@@ -1,3 +1,6 @@
+// Compares the objects that policies mutate and generate with the expected objects in a test's
+// files.
+
 #include "testfile/object_comparer.h"
 
 #include <algorithm>

@@ -1,3 +1,7 @@
+// Merges policies into few admission webhooks. A PolicyNeed is what one policy needs from a
+// webhook, a filter is its selectors and match conditions, and a tenant is a namespace with
+// namespaced policies. A shared webhook also answers for other policies, its guests.
+
 #include "webhooks/grouping.h"
 
 #include <algorithm>
@@ -19,8 +23,8 @@ namespace {
 using doc::Value;
 
 // These bounds keep a webhook configuration below etcd's size limit for one object. A filter may be
-// stored twice: in a webhook, and in the fail-open copy that takes its housekeeping requests. So
-// may the condition that separates the two.
+// stored twice: in a webhook, and in the fail-open copy that takes its housekeeping requests (those
+// that end Pods or keep nodes in service). So may the condition that separates the two.
 constexpr std::size_t kMaxFilters = 128;
 constexpr std::size_t kMaxFilterBytes = 4096;
 // This total includes the conditions that separate housekeeping requests.
@@ -48,6 +52,7 @@ void AppendAll(std::vector<T>& to, const std::vector<T>& more) {
   to.insert(to.end(), more.begin(), more.end());
 }
 
+// Merges the webhook `other` into `into`. The result fails open only if both do.
 void Absorb(HookPlan& into, const HookPlan& other) {
   AppendAll(into.policies, other.policies);
   into.rules.Add(other.rules);
@@ -64,6 +69,8 @@ void AddToGroup(HookGroups& groups, const HookGroups::key_type& key, const HookP
     Absorb(group->second, hook);
 }
 
+// Returns true if the webhook is limited to certain namespaces, as those of namespaced policies
+// are.
 bool IsOfTenants(const HookPlan& hook) { return !hook.only_in.empty(); }
 
 // Returns true if both webhooks are for namespaced policies of the same kind in the same namespace.

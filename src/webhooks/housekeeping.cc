@@ -1,3 +1,6 @@
+// Reads housekeeping.yaml, the table of the requests with which Kubernetes ends Pods and keeps
+// nodes in service. It builds the CEL match conditions that keep policies from blocking them.
+
 #include "webhooks/housekeeping.h"
 
 #include <cstddef>
@@ -115,6 +118,8 @@ struct CompiledHousekeeping {
   std::vector<policy::native::PolicyCore> conditions;
 };
 
+// Returns true if the request meets the condition of the never-denied entry at this index of the
+// table.
 bool FitsEntry(std::size_t number, match::AdmissionRequest request, base::Arena& arena) {
   static const CompiledHousekeeping& compiled = *new CompiledHousekeeping;
   const provider::Providers none;
@@ -143,6 +148,8 @@ std::vector<match::Rule> RulesFor(const HousekeepingEntry& entry,
   return out;
 }
 
+// Returns the rules and match condition for the entries that `is_wanted` accepts and that `rules`
+// match.
 template <typename Predicate>
 HousekeepingMatch EntriesAmong(std::span<const match::Rule> rules, const Predicate& is_wanted) {
   HousekeepingMatch out;

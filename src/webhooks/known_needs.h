@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_WEBHOOKS_KNOWN_NEEDS_H_
 #define PORTCULLIS_WEBHOOKS_KNOWN_NEEDS_H_
 
-// A caching version of NeedsOf for the server, which calls it again after each change of its
-// policies. Only the thread that builds the server's snapshots may use it.
+// A caching version of NeedsOf, which works out what each policy needs from a webhook, such as its
+// rules and selectors. The server calls it again after each change of its policies. Only the thread
+// that builds the server's snapshots may use it.
 
 #include <functional>
 #include <span>

@@ -1,3 +1,6 @@
+// Builds the webhooks, and their CEL match conditions, that keep users from forging the
+// `generate.kyverno.io/` labels by which a generate rule recognises its objects.
+
 #include "webhooks/label_protection.h"
 
 #include <cstddef>
@@ -44,6 +47,7 @@ std::string RuleKeyExpression(const std::string& labels, bool namespaced) {
          ") ? request.namespace + '/' + " + key + " : '')";
 }
 
+// Returns the entries of a CEL map from each generate rule to its kinds, without the braces.
 std::string KindsTable(const KindsByRule& kinds) {
   return base::Join(kinds, ", ", [](const auto& entry) {
     return go::GoJsonString(entry.first) + ": " + CelStringList(entry.second);
@@ -90,6 +94,8 @@ std::string MayLabelExpression(bool namespaced) {
           "policy.check('update').allowed()");
 }
 
+// Returns the match condition that selects a write of protected labels by a requester who may not
+// write them.
 std::string ForbiddenLabelsCondition(const LabelProtection& protection, std::string_view account,
                                      const KindsByRule& kinds, bool namespaced) {
   std::set<std::string> users = protection.trusted_users;

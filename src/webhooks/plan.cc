@@ -1,3 +1,7 @@
+// Divides policies among admission webhooks, and sets their order, reinvocation and timeouts. A
+// PolicyNeed is what one policy needs from a webhook. A tenant is a namespace with namespaced
+// policies.
+
 #include "webhooks/plan.h"
 
 #include <algorithm>
@@ -21,7 +25,9 @@ namespace {
 using doc::Value;
 using engine::MutationStage;
 
+// The most namespaces that get their own copies of the cluster-wide mutating webhooks.
 constexpr std::size_t kMaxNamespacesApart = 200;
+// The seconds that a request may spend waiting for `Ignore` webhooks that do not answer.
 constexpr int kSecondsWithoutAnswers = 24;
 
 bool WantsSecondRun(const HookPlan& hook) {
@@ -36,8 +42,8 @@ bool HasStageFrom(const HookPlan& hook, MutationStage stage) {
   });
 }
 
-// Works out which of the single-policy webhooks must not be reinvoked. `is_once` marks those known
-// so far. This also marks each webhook that a request may reach before a marked one.
+// Works out which of the single-policy webhooks must not be reinvoked. `is_once` is true for those
+// known so far. This also sets it for each webhook that a request may reach before one of them.
 void SpreadOnce(std::span<const HookPlan> singles, std::vector<bool>& is_once) {
   const auto namespace_of = [&](std::size_t i) -> std::string_view {
     return singles[i].policies.front()->policy->ns;
@@ -254,9 +260,9 @@ class MutationPlanner {
         !again.empty() && std::ranges::any_of(again[0].policies, HasClassicRules);
     for (HookPlan& hook : once) {
       hook.once = WantsSecondRun(hook);
-      // Classic rules mark the object in the first run, and the second run removes the mark. The
-      // match conditions in Kyverno's ConfigMap could skip the second run, so no mark may be set in
-      // that case.
+      // In the first run, classic rules add a temporary annotation to the object (second_call.h),
+      // which the second run removes. The match conditions in Kyverno's ConfigMap could skip the
+      // second run, so the annotation must not be added in that case.
       const bool mark_may_stay = options_.has_conditions && !hook.TakesConfiguredConditions() &&
                                  std::ranges::any_of(hook.policies, HasClassicRules);
       if (has_rules && HasStageFrom(hook, MutationStage::kRules) && !mark_may_stay)

@@ -1,3 +1,6 @@
+// Keeps token and access reviews, Events and changes to policies away from policies that match them
+// only by a wildcard, so that no policy can lock users out of the cluster.
+
 #include "webhooks/protected_requests.h"
 
 #include <algorithm>
@@ -12,6 +15,7 @@
 namespace portcullis::webhooks {
 namespace {
 
+// Says which API groups and resources belong to one class of protected requests.
 struct ProtectedClass {
   Protected bit;
   std::array<std::string_view, 2> groups;

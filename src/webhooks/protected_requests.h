@@ -1,9 +1,10 @@
 #ifndef PORTCULLIS_WEBHOOKS_PROTECTED_REQUESTS_H_
 #define PORTCULLIS_WEBHOOKS_PROTECTED_REQUESTS_H_
 
-// Defines the protected requests, which wildcard rules do not match. Denying them would break
-// authentication, hide what went wrong, or make a policy impossible to repair. All functions are
-// pure.
+// Defines the protected requests: token and access reviews, Events, and updates and deletions of
+// Kyverno policies. A policy sees them only if its rules name their resource or API group, and not
+// through a mere wildcard. Denying them would break authentication, hide what went wrong, or make a
+// policy impossible to repair. All functions are pure.
 
 #include <cstdint>
 #include <span>
@@ -25,6 +26,8 @@ enum Protected : std::uint8_t {
 // Returns the request's Protected class, or 0 if it is not protected.
 unsigned ProtectedClassOf(const match::AdmissionRequest& request);
 
+// Says which classes of protected requests a policy's resource rules match. Each field holds
+// Protected bits.
 struct ProtectedUse {
   unsigned matched = 0;  // the Protected classes that the rules match
   unsigned named = 0;    // the classes whose resource or API group the rules name
@@ -43,15 +46,17 @@ class Protections {
   // request.
   struct Request {
     unsigned protected_class = 0;
-    // The policy that the request changes, if that policy itself restricts changes to policies.
-    // Otherwise it is null.
+    // The policy that the request changes, if that policy is a guard: one whose own rules name
+    // Kyverno policies, so that it can restrict changes to them. Otherwise it is null.
     const policy::PolicyInfo* guard = nullptr;
     bool is_by_node = false;
   };
 
+  // `needs` says for each policy which requests it matches.
   explicit Protections(std::span<const PolicyNeed> needs = {});
 
   Request Classify(const match::AdmissionRequest& request) const;
+  // Returns true if the policy must not see the request.
   bool KeepsFrom(const policy::PolicyInfo& policy, const Request& request) const;
 
  private:
@@ -60,6 +65,7 @@ class Protections {
     bool skips_nodes = false;
   };
 
+  // Returns the value for Request::guard.
   const policy::PolicyInfo* FindGuard(const match::AdmissionRequest& request) const;
 
   absl::flat_hash_map<const policy::PolicyInfo*, Traits> traits_;

@@ -1,3 +1,6 @@
+// Finds policies and rules that no admission request can reach, for example because they match a
+// version that is not served or a namespace that the webhooks skip.
+
 #include "webhooks/reach.h"
 
 #include <algorithm>
@@ -92,6 +95,8 @@ Patterns NamesSelectedBy(const Value* selector) {
   return out;
 }
 
+// Returns the requests that one item of `resourceRules` selects. `constraints` is the policy's
+// `matchConstraints`.
 Selected OfResourceRule(const Value& written, const Value& constraints) {
   constexpr std::size_t kMaxKinds = 512;
   const match::Rule rule = match::Rule::FromValue(written);
@@ -112,6 +117,7 @@ Selected OfResourceRule(const Value& written, const Value& constraints) {
   return out;
 }
 
+// Returns true if one of the `excludeResourceRules` in `constraints` covers the whole rule.
 bool IsExcluded(const Value& written, const Value& constraints) {
   const match::Rule rule = match::Rule::FromValue(written);
   return std::ranges::any_of(
@@ -121,6 +127,7 @@ bool IsExcluded(const Value& written, const Value& constraints) {
       });
 }
 
+// Returns the requests that one filter of a classic rule's `match` selects.
 Selected OfFilter(const classic::Filter& filter, const Value& written) {
   Selected out;
   out.kinds = filter.kinds;

@@ -1,3 +1,6 @@
+// Works out which requests one shared webhook can answer for policies that would otherwise need
+// separate webhooks. The rules that are indexed with [0] here each name a single resource.
+
 #include "webhooks/shared_requests.h"
 
 #include <algorithm>
@@ -15,6 +18,7 @@ namespace {
 
 using match::Rule;
 
+// Returns true if the rule's API group, resource or subresource is `*`.
 bool HasWildResource(const Rule& rule) {
   return rule.groups[0] == "*" || rule.resources[0].resource == "*" ||
          rule.resources[0].subresource == "*";

@@ -26,6 +26,9 @@ bool ReadsNamespaceObject(const PolicySource& source) {
 
 }  // namespace
 
+// Calls `take` for each variant of the document, that is, each object that results from
+// substituting Flux variables. Without variants it passes the document itself. `is_repeated` is
+// true if an earlier variant has the same name. Some such repeats get a warning instead of a call.
 void Builder::ForEachVariant(const input::Document& document, const TakeVariant& take) {
   // An exception is compiled later, so its variants must outlive this call.
   base::Arena scratch;

@@ -1,3 +1,6 @@
+// Keeps the CRDs among the checked manifests. If several define one kind differently, it picks for
+// each object the definition nearest to its file.
+
 #include "world/crd_definitions.h"
 
 #include <algorithm>

@@ -39,7 +39,7 @@ class CrdDefinitions {
     const engine::Snapshot* snapshot = nullptr;  // null if the common snapshot applies
     // The CRD's location. It is null if no CRD among the manifests defines the kind.
     const base::SourceSpan* place = nullptr;
-    std::vector<std::string_view> rivals = {};  // files of equally near CRDs, if those differ
+    std::vector<std::string_view> rivals = {};  // the files of all nearest CRDs, if they differ
   };
   // Returns the definition nearest to the object's file. Among equally near definitions, it picks
   // the nearest to the file `preferred`, which may be empty.

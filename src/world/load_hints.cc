@@ -1,3 +1,5 @@
+// Builds hints for errors in loading policies, such as a misspelled policy name or missing quotes.
+
 #include "world/load_hints.h"
 
 #include <string_view>
@@ -35,6 +37,7 @@ std::string HintForExceptionOf(const input::Document& policy, const input::Docum
          kind + "/" + name + " --any FILTER`";
 }
 
+// Adds a hint to use quotes if the field's value starts with `!`, which YAML reads as a tag.
 void AddHintForYamlTag(const input::Document& document, base::Error& error) {
   const doc::Path path = doc::ParsePath(error.path).value_or({});
   const std::string_view text = document.source.text();
@@ -52,6 +55,7 @@ std::string_view ExpressionIn(const variables::ScannedHole& hole) {
   return is_plain ? hole.pieces.front().text : hole.source;
 }
 
+// Adds a hint for a `{{ }}` variable in the field of a classic policy that the error is about.
 void AddHintForVariable(const input::Document& document, base::Error& error) {
   const doc::Value text = doc::ValueAt(document.root, doc::ParsePath(error.path).value_or({}));
   if (!text.is_string() || !document.api_version.starts_with("kyverno.io/")) return;

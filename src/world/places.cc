@@ -1,3 +1,6 @@
+// Turns the names of input files into absolute paths, so that results do not depend on how a path
+// was spelled on the command line.
+
 #include "world/places.h"
 
 #include <algorithm>

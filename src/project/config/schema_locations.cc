@@ -1,3 +1,6 @@
+// Expands a `--schemas` location into the files or URLs that may hold a custom resource's JSON
+// Schema.
+
 #include "project/config/schema_locations.h"
 
 #include <algorithm>
@@ -29,6 +32,7 @@ constexpr std::string_view kSchemaLayouts[] = {
 
 using TemplateValues = std::map<std::string_view, std::string>;
 
+// Replaces each variable, such as `{{.Kind}}`, with its value. An unknown variable is an error.
 base::Result<std::string> FillTemplate(std::string text, const TemplateValues& values) {
   for (std::size_t at = text.find("{{"); at != std::string::npos; at = text.find("{{")) {
     const std::size_t end = text.find("}}", at);

@@ -1,3 +1,6 @@
+// Finds the files that a change affects through a kustomization, a Helm chart or a release (a Flux
+// or Argo CD object that deploys other objects), for --changed-since.
+
 #include "project/coverage/affected_files.h"
 
 #include <algorithm>
@@ -17,6 +20,8 @@ bool DefinesBuild(const std::string& file) {
   return IsKustomizationName(file) || FileNameOf(file) == "Chart.yaml";
 }
 
+// Returns the files and directories that a changed kustomization or chart includes, or may have
+// included before the change.
 std::set<std::string> PartsOfChangedBuilds(const ChangedFiles& changed, Graph& graph) {
   std::set<std::string> parts;
   for (const std::string& file : changed.files()) {

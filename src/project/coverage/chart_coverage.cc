@@ -1,3 +1,6 @@
+// Reports Helm charts that may be installed with other values than this run has rendered them with.
+// A release is a Flux or Argo CD object that installs a chart.
+
 #include "project/coverage/chart_coverage.h"
 
 #include <algorithm>
@@ -22,6 +25,7 @@ namespace fs = std::filesystem;
 using RenderedSources = std::map<std::string, std::string_view>;
 // Maps the absolute path of each YAML file that holds no Kubernetes object to its top-level keys.
 using ValuesFiles = std::map<std::string, std::vector<std::string>>;
+// The templates of a chart that rendered none (`whole`) or only some (`partly`) of their objects.
 struct IdleTemplates {
   std::vector<std::string> whole;
   std::vector<std::string> partly;
@@ -92,6 +96,7 @@ void FindIdleTemplates(Graph& graph, const std::string& chart, const std::string
                       shown + "charts/" + alias + "/", rendered, idle);
 }
 
+// Adds the file to `files` if it may hold Helm values: it has top-level keys, but no `apiVersion`.
 void AddValuesFile(const std::string& path, ValuesFiles& files) {
   const std::string name = fs::path(path).filename().string();
   if (!input::HasManifestExtension(name) || name.ends_with(".schema.json") ||

@@ -1,3 +1,6 @@
+// Detects when a release (a Flux or Argo CD object that deploys other objects) deploys something
+// other than what this run has checked, for example because it patches the manifests.
+
 #include "project/coverage/outside_releases.h"
 
 #include <algorithm>
@@ -45,6 +48,7 @@ bool HasVariables(const std::string& path) {
   return FileText(path).find("${") != std::string::npos;
 }
 
+// Implements FirstUncheckedPart. `visited` holds the paths that were already searched.
 std::string FindUnchecked(const std::string& path, GitOpsIndex& index, const FoundFiles& found,
                           std::set<std::string>& visited) {
   if (!visited.insert(path).second || found.IsAccountedFor(path)) return {};
@@ -142,6 +146,8 @@ std::set<std::string> RepositoriesOf(const InputPaths& resources, RepositoryFile
   return repositories;
 }
 
+// Searches one git repository for releases outside the inputs that deploy the checked manifests,
+// and records them in `found`.
 class OutsideSearch {
  public:
   OutsideSearch(const InputPaths& resources, const std::string& repository, GitOpsIndex& index,

@@ -1,3 +1,6 @@
+// Decides whether an invalid field of a manifest may still be corrected before deployment, by an
+// overlay, Helm values, or a release (a Flux or Argo CD object that deploys the manifest).
+
 #include "project/coverage/repairs.h"
 
 #include <algorithm>
@@ -90,6 +93,8 @@ std::string FieldPattern(std::string_view pointer) {
   return out;
 }
 
+// Returns true if the patched field may correct the invalid `field`, which is a result of
+// FieldPattern.
 bool PatchMayRepair(const PatchedField& patched, const std::string& field, bool is_missing,
                     const input::Document& object) {
   const std::string changed = FieldPattern(patched.pointer);

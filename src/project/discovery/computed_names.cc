@@ -1,3 +1,6 @@
+// Finds the Helm values files that a templated name such as `values/{{ .Env }}.yaml` may mean, by
+// treating the template's expressions as wildcards.
+
 #include "project/discovery/computed_names.h"
 
 #include <algorithm>
@@ -34,6 +37,7 @@ std::size_t ComputedLength(std::string_view text) {
   return text.starts_with('*') ? 1 : 0;
 }
 
+// Returns the text that replaces a template action, variable or wildcard.
 std::string_view StandInFor(std::string_view action) {
   if (action == "${path.module}" || action == "${path.root}") return ".";
   // `toYaml` and `toJson` insert values rather than a file name, so they get no placeholder.
@@ -58,6 +62,8 @@ std::string WithStars(std::string text) {
   return text;
 }
 
+// Returns true if the file may hold Helm values, rather than manifests or Kustomize, chart or
+// Portcullis configuration.
 bool HoldsValues(Graph& graph, const std::string& file) {
   if (IsKustomizationName(file) || FileNameOf(file) == "Chart.yaml" ||
       !graph.DescriptionOf(file).empty())

@@ -1,3 +1,6 @@
+// Recognises the files of deployment tools that Portcullis does not run, such as Helmfile and
+// Terraform, and finds the Helm charts and values files that they name.
+
 #include "project/discovery/other_tools.h"
 
 #include <algorithm>
@@ -52,6 +55,7 @@ constexpr std::string_view kKeysOfValues =
 
 constexpr std::string_view kKeysOfValuesFiles = "values valuesFiles valueFiles values_files";
 
+// Splits `words` at `separator`, and returns true if `fits` accepts any part.
 template <typename Fits>
 bool AnyWord(std::string_view words, const Fits& fits, char separator = ' ') {
   for (std::size_t at = 0; at < words.size();) {
@@ -73,6 +77,8 @@ bool HasNameOf(const OtherTool& tool, std::string_view file) {
   });
 }
 
+// Returns true if `value` has the key path `keys`, such as `deploy/helm`. In a list, any item may
+// have it.
 bool HasKeys(const doc::Value& value, std::string_view keys) {
   if (value.is_list())
     return std::ranges::any_of(value.as_list(),

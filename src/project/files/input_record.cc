@@ -1,3 +1,6 @@
+// Records whether each input file was used, skipped or left unchecked, so that none is dropped
+// silently.
+
 #include "project/files/input_record.h"
 
 #include <algorithm>

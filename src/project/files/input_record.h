@@ -107,8 +107,8 @@ struct UncheckedReason {
   std::string code;
   // The explanation that the user sees.
   std::string text;
-  // The texts of the values, patches or templates that nothing has checked. In values and patches,
-  // the digest ignores versions and numbers of replicas.
+  // The texts of the values, patches or templates that nothing has checked. For values and patches,
+  // the baseline's digest ignores versions and numbers of replicas.
   std::vector<std::string> unread = {};
   // Further unchecked texts, which are hashed exactly as written.
   std::vector<std::string> verbatim = {};

@@ -1,3 +1,6 @@
+// Finds the further violations behind a failed policy rule, which reports only its first. It
+// repairs the reported field in a copy of the object, and evaluates the rule again.
+
 #include "project/findings/violations.h"
 
 #include <algorithm>
@@ -23,12 +26,15 @@ using CheckState = CheckResult::State;
 constexpr std::size_t kMaxEvaluations = 4000;  // The limit for one rule on one object.
 constexpr std::size_t kMaxChildren = 300;      // Narrow does not search a larger map or list.
 
+// Returns true for a map or a list. This has nothing to do with a Pod's containers.
 bool IsContainer(const Value& value) { return value.is_map() || value.is_list(); }
 
+// Returns true for the keys that identify an object or a list item.
 bool IsIdentity(std::string_view key) {
   return key == "apiVersion" || key == "kind" || key == "name" || key == "namespace";
 }
 
+// Returns the path of the innermost list item around the field. It is empty if there is none.
 doc::Path InnermostItem(doc::Path path) {
   while (!path.empty() && !path.back().is_index()) path.pop_back();
   return path;
@@ -115,8 +121,9 @@ const std::vector<Violation>& ViolationSearch::Run(CheckResult first) {
       // The rule never gets past this field, so the fields around it are unverified.
       const Value others = doc::RemoveAt(arena_, rest_.root(), path).value_or(rest_.root());
       const Value* item = doc::Lookup(others, InnermostItem(path));
-      // Repairing the last item that a rule selects skips the rule. Which item is last must not
-      // matter.
+      // If the field is in the last list item that the rule selects, repairing it makes the rule
+      // skip the object. No detail is added then, so that the result does not depend on which item
+      // is last.
       if (!was_skipped || InnermostItem(path).empty())
         AddDetail(path, Digest(item != nullptr ? *item : others));
     }

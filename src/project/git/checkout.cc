@@ -1,3 +1,6 @@
+// Writes a git revision into a temporary directory, without changing the user's repository, so that
+// its manifests can be compared with the working tree's.
+
 #include "project/git/checkout.h"
 
 #include <cstdint>
@@ -106,6 +109,7 @@ base::Result<void> WriteEntries(const std::string& repository, const std::string
   return write(std::move(batch));
 }
 
+// Returns true if the file or directory is small enough to be copied instead of linked.
 bool IsCheapToCopy(const std::string& path) {
   constexpr std::uintmax_t kMostBytes = std::uintmax_t{4} << 20;
   constexpr std::uintmax_t kBytesPerEntry = std::uintmax_t{16} << 10;

@@ -1,3 +1,6 @@
+// Expands an Argo CD ApplicationSet into its Applications without a cluster, for the generators
+// `list`, `git` and `matrix`.
+
 #include "project/gitops/application_sets.h"
 
 #include <fnmatch.h>
@@ -70,6 +73,7 @@ bool MatchesGitPath(std::string pattern, const std::string& path, bool is_file) 
          MatchesGitPath(pattern.erase(any_depth, 3), path, is_file);
 }
 
+// Evaluates the generators of one ApplicationSet, and fills their parameters into its template.
 class SetExpander {
  public:
   SetExpander(const input::Document& set, GitOpsIndex& index, base::Arena& arena)
@@ -255,6 +259,7 @@ class SetExpander {
     return NotExpanded("its git generator cannot read parameters from " + path);
   }
 
+  // Returns the parameters that a git generator derives from a path, such as `path.basename`.
   Value PathParameters(std::string_view path, bool is_file, std::string_view prefix) {
     doc::MapBuilder parts;
     const auto add_name = [&](const std::string& key, std::string_view name) {
@@ -283,6 +288,8 @@ class SetExpander {
     return flat.Build(arena_);
   }
 
+  // Returns the map as template parameters. Without `goTemplate`, nested keys are flattened to
+  // `a.b`.
   Value ParametersFrom(const Value& map) {
     if (is_go_template_) return map;
     doc::MapBuilder flat;

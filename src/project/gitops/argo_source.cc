@@ -1,3 +1,6 @@
+// Reproduces how Argo CD reads one source of an Application: which tool renders it, which files it
+// deploys, and which build variables are substituted.
+
 #include "project/gitops/argo_source.h"
 
 #include <fnmatch.h>
@@ -52,6 +55,7 @@ bool IsSelectedByArgo(const Value& options, const std::string& path) {
   return include.empty() || MatchesArgoPattern(include, path, budget) || budget <= 0;
 }
 
+// Substitutes Argo CD's build variables, such as `$ARGOCD_APP_NAME`, in the fields of one source.
 class ArgoVariables {
  public:
   ArgoVariables(const Value& application, const Value& source, base::Arena& arena)

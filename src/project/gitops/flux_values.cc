@@ -1,3 +1,5 @@
+// Merges the `valuesFrom` and `values` of a Flux HelmRelease as helm-controller does.
+
 #include "project/gitops/flux_values.h"
 
 #include <charconv>
@@ -62,6 +64,7 @@ doc::Path ParseTargetPath(std::string_view target) {
   return path;
 }
 
+// Converts one value as `helm --set` does, or as `--set-string` does if `is_string` is set.
 Value SetScalar(const std::string& text, bool is_string, base::Arena& arena) {
   if (is_string) return doc::MakeString(arena, text);
   const std::string lower = go::ToLower(text);

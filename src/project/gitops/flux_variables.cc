@@ -1,3 +1,7 @@
+// Finds the Flux Kustomizations that deploy a file, and substitutes their `postBuild` variables. A
+// scope is the set of variables of one Kustomization, and a variant is an object after
+// substitution.
+
 #include "project/gitops/flux_variables.h"
 
 #include <algorithm>
@@ -118,6 +122,8 @@ void FluxVariables::ResolvePath(std::size_t number, bool guesses) {
     AddPath(number, directory, written);
 }
 
+// Returns the Kustomization's `spec.postBuild`, with the patches and variables of the
+// Kustomizations that deploy it.
 Substituted FluxVariables::PostBuildOf(const Release& kustomization) {
   const input::Document& child = kustomization.object.document;
   Value out = FieldAt(child.root, {"spec", "postBuild"});
@@ -161,6 +167,8 @@ Value FluxVariables::AsDeployed(const GitOpsIndex::Object& source) {
   return deployed.unresolved.empty() ? deployed.object : written;
 }
 
+// Collects the variables that the Kustomization substitutes. Returns null if it substitutes
+// nothing.
 const VariableScope* FluxVariables::MakeScope(const Release& kustomization) {
   const Substituted inherited = PostBuildOf(kustomization);
   const Value& post_build = inherited.object;
@@ -211,6 +219,8 @@ const VariableScope* FluxVariables::MakeScope(const Release& kustomization) {
   return is_idle ? nullptr : &scope;
 }
 
+// Returns the sets of variables with which the objects of this file or rendered output are
+// deployed.
 std::vector<const VariableScope*> FluxVariables::ScopesOf(std::string_view input) {
   if (const auto output = helm_outputs_.find(input); output != helm_outputs_.end())
     return {&output->second};

@@ -1,3 +1,7 @@
+// Resolves references among a repository's Flux and Argo CD objects without a cluster. A release is
+// such an object that deploys others. "Outside" means in the repository, but not among the paths on
+// the command line.
+
 #include "project/gitops/gitops_index.h"
 
 #include <algorithm>
@@ -31,6 +35,8 @@ namespace {
 
 bool IsDataKind(std::string_view kind) { return kind == "ConfigMap" || kind == "Secret"; }
 
+// Returns true if two ConfigMaps, Secrets or Flux sources would give a release the same values or
+// chart.
 bool ProvideSameData(const doc::Value& a, const doc::Value& b) {
   return DataOf(a) == DataOf(b) &&
          std::ranges::all_of(std::array{"url", "type", "ref", "chart", "version", "sourceRef",

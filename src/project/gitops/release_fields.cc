@@ -1,3 +1,7 @@
+// Lists which fields of Flux and Argo CD objects Portcullis applies when it renders them
+// ("modelled"), and which do not affect what is deployed ("irrelevant"). It also translates their
+// patches and overrides into kustomizations.
+
 #include "project/gitops/release_fields.h"
 
 #include <algorithm>
@@ -136,6 +140,8 @@ FieldUse EnterField(std::string& path, std::string_view name) {
   return known == FieldUses().end() ? FieldUse::kUnknown : known->second;
 }
 
+// Returns the first field below `path` that may affect what is deployed but that Portcullis does
+// not apply, in the form `.a.b`. Returns an empty string if there is none.
 std::string FirstUnmodelled(const doc::Value& value, const std::string& path) {
   if (value.is_list()) {
     for (const doc::Value& item : value.as_list()) {

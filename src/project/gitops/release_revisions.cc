@@ -1,3 +1,6 @@
+// Finds releases (Flux or Argo CD objects that deploy other objects) that point at this git
+// repository, but at a revision that is not checked out or a path that does not exist.
+
 #include "project/gitops/release_revisions.h"
 
 #include <cstdint>
@@ -28,6 +31,7 @@ std::string RevisionText(const Value& value) {
   return std::string(value.is_string() ? value.as_string() : "");
 }
 
+// Lists the paths and revisions that one Flux or Argo CD object takes from git repositories.
 class GitPathFinder {
  public:
   GitPathFinder(const input::Document& release, GitOpsIndex& index)
@@ -133,6 +137,7 @@ class GitPathFinder {
   std::vector<GitPath> paths_;
 };
 
+// Returns the first of the path's revisions that is not checked out, or an empty string.
 std::string OtherRevisionOf(const GitPath& one, const input::Document& release,
                             GitOpsIndex& index) {
   for (const std::string& revision : one.revisions) {

@@ -1,3 +1,6 @@
+// Estimates, without rendering, which paths of this repository a release may deploy, and how it
+// changes their manifests. A release is a Flux or Argo CD object that deploys other objects.
+
 #include "project/gitops/release_sources.h"
 
 #include <algorithm>
@@ -62,6 +65,7 @@ std::vector<std::string> DirectoriesLike(const std::string& top, std::string_vie
   return found;
 }
 
+// Collects the paths that one release may deploy. It allows for patches to the release itself.
 class SourceFinder {
  public:
   SourceFinder(const input::Document& release, std::span<const OutsideChange> changes,
@@ -120,8 +124,9 @@ class SourceFinder {
     }
   }
 
-  // Adds every path that `text` mentions, because an object that generates releases, such as an
-  // ApplicationSet, may deploy any of them.
+  // Adds the paths that an object that generates releases, such as an ApplicationSet, may deploy:
+  // the values of `path` in `text`, and the paths that patches may set. It adds nothing if `text`
+  // has `repoURL`s, all of them name other repositories, and no patch changes the source.
   void AddGenerator(std::string_view text, ReleaseEffects effects) {
     const auto local = [&](std::string_view url, std::string_view path) {
       return index_.LocalDirectory(release_, url, path);
@@ -133,7 +138,8 @@ class SourceFinder {
     if (!urls.empty() && !moves_source_ && std::ranges::all_of(urls, is_remote)) return;
     std::vector<std::string> paths = ValuesInText(text, "path");
     paths.insert(paths.end(), new_paths_.begin(), new_paths_.end());
-    // A placeholder such as `{{ path }}` stands for one of the other paths, if there are any.
+    // Placeholders such as `{{ path }}` are dropped if there are other paths, because they stand
+    // for one of those.
     const auto is_placeholder = [](const std::string& path) {
       return path.find_first_of("${<") == 0;
     };

@@ -1,3 +1,7 @@
+// Collects the settings and Helm values of a release (a Flux or Argo CD object that deploys other
+// objects). If the release cannot be checked, the baseline of accepted findings stores their
+// digest, so that a change is reported again.
+
 #include "project/gitops/release_values.h"
 
 #include <algorithm>
@@ -74,6 +78,7 @@ std::vector<std::string> TextsWithPositions(std::vector<std::string> texts) {
   return texts;
 }
 
+// Collects the ReleaseValues of one release.
 class ValuesFinder {
  public:
   ValuesFinder(const input::Document& release, GitOpsIndex& index, FluxVariables& variables)

@@ -1,3 +1,6 @@
+// Works out which Helm charts and directories must be rendered, and with which options, to see what
+// a release deploys. A release is an object such as a HelmRelease or an Argo CD Application.
+
 #include "project/gitops/releases.h"
 
 #include <algorithm>
@@ -151,6 +154,7 @@ class ReleasePlanner {
     }
   }
 
+  // Records why the release is not fully checked. Returns false, for callers to pass on.
   bool Unchecked(std::string code, std::string text) {
     plan_.unchecked.push_back({Gap::kRelease, std::move(code), std::move(text)});
     return false;
@@ -187,6 +191,7 @@ class ReleasePlanner {
     return false;
   }
 
+  // Returns true if an input lies in the directory. Otherwise records the release as unchecked.
   bool RequireInputs(const std::string& directory) {
     if (directory.empty()) return Unchecked("foreign-path", "its path is not in this repository");
     if (index_.HasInputIn(directory)) return true;

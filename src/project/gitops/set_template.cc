@@ -1,3 +1,6 @@
+// Fills a generator's parameters into the `{{ }}` expressions of an Argo CD ApplicationSet's
+// template.
+
 #include "project/gitops/set_template.h"
 
 #include <algorithm>

@@ -1,3 +1,6 @@
+// Replaces `${VAR}` in one object as the `postBuild` step of a Flux Kustomization does, and lists
+// the fields whose values stay unknown.
+
 #include "project/gitops/substitution.h"
 
 #include <algorithm>
@@ -82,6 +85,7 @@ std::optional<std::string> ApplyOperator(const std::string& value, std::string_v
   }
 }
 
+// Returns the position of the `}` that closes the `${` at `open`, or kNoPosition.
 std::size_t ClosingBrace(std::string_view text, std::size_t open) {
   std::size_t depth = 0;
   for (std::size_t i = open; i < text.size(); ++i) {
@@ -136,6 +140,7 @@ void FindVariablesInKeys(const Value& value, doc::Path& path, Substituted& out) 
   }
 }
 
+// Substitutes the variables in one scalar of an object, and records in `out` what stays unknown.
 class Substituter {
  public:
   Substituter(const VariableScope& scope, base::Arena& arena, Substituted& out)

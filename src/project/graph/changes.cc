@@ -1,3 +1,7 @@
+// Collects the patches and other changes of a kustomization as texts. The baseline of accepted
+// findings stores their digest, so that an unchecked kustomization is reported again when they
+// change.
+
 #include "project/graph/changes.h"
 
 #include <algorithm>
@@ -34,6 +38,7 @@ std::string WithoutVersion(std::string_view url) {
   return std::string(url.substr(0, path)) + rest;
 }
 
+// Returns the texts of ChangesIn for one kustomization, without those of its components.
 std::vector<std::string> OwnChangesIn(const Kustomization& kustomization) {
   base::Arena arena;
   doc::Value root = kustomization.root;

@@ -1,3 +1,5 @@
+// Tracks which files and directories a repository's kustomizations and Helm charts include.
+
 #include "project/graph/graph.h"
 
 #include <filesystem>

@@ -1,3 +1,6 @@
+// Parses a kustomization.yaml without running Kustomize, to find the files that it names and the
+// fields that its patches may change.
+
 #include "project/graph/kustomization.h"
 
 #include <algorithm>
@@ -21,6 +24,7 @@ namespace {
 
 using doc::Value;
 
+// Describes one top-level field of a kustomization.yaml.
 struct KustomizeMember {
   enum Holds : std::uint8_t { kData, kParts, kFiles, kPlugins, kCharts, kUnknown };
   std::string_view name;
@@ -208,6 +212,8 @@ class KustomizationParser {
   Kustomization out_;
 };
 
+// Adds a PatchedField to `out` for each scalar and each empty list in `value`, which lies at
+// `pointer`.
 void AddLeaves(const std::string& pointer, const Value& value, std::vector<PatchedField>& out) {
   if (value.is_map() && value.size() != 0) {
     for (const auto& [key, member] : value.as_map())

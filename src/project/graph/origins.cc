@@ -1,3 +1,6 @@
+// Traces a field of Kustomize's output back to the manifest, patch or kustomization that set it, so
+// that a finding points at a line that the user can edit.
+
 #include "project/graph/origins.h"
 
 #include <algorithm>
@@ -110,6 +113,8 @@ bool IsSetter(const doc::Path& at, const Value& given, const std::string& field,
 
 }  // namespace
 
+// Adds the objects that the kustomization and its components generate, and updates the names and
+// namespaces in `sources` as Kustomize would.
 void Origins::Apply(const Kustomization& kustomization, std::vector<Source>& sources) {
   for (const Kustomization* one : graph_.WithComponents(kustomization)) {
     for (const auto& [member, kind] :

@@ -1,3 +1,6 @@
+// Finds the downloaded dependencies and lock files of Helm charts that do not fit an earlier git
+// revision, because the dependency has changed since.
+
 #include "project/render/changed_dependencies.h"
 
 #include <algorithm>
@@ -31,6 +34,7 @@ DependencySources SourcesOfDependencies(const HelmChart& chart, bool with_lock) 
   return sources;
 }
 
+// Compares the dependencies of a chart in a git revision with those in the working tree.
 class DependencyComparison {
  public:
   DependencyComparison(const Checkout& revision, const ChangedFiles& changed)

@@ -1,3 +1,6 @@
+// Finds what a Helm chart depends on besides its values, such as `.Capabilities`, and edits a copy
+// of the chart for settings that `helm template` has no flag for.
+
 #include "project/render/chart_features.h"
 
 #include <algorithm>
@@ -72,6 +75,8 @@ void AddChartFile(const std::string& path, std::string text, ChartFiles& files, 
   }
 }
 
+// Edits the templates in `chart`, which must be a copy, so that `.APIVersions.Has` is false for
+// `apis`.
 base::Result<void> HideApis(const std::string& chart, const std::set<std::string>& apis) {
   for (auto& [path, text] : ReadChartFiles(chart)) {
     const std::string original = text;

@@ -1,3 +1,6 @@
+// After Helm has failed to download a chart or schema, asks the server again to tell a permanent
+// refusal, such as HTTP 404, from an outage.
+
 #include "project/render/downloads.h"
 
 #include <algorithm>
@@ -57,6 +60,8 @@ std::string_view BareVersion(std::string_view version) {
   return version.substr(0, version.find('+'));
 }
 
+// Returns true if an HTTP chart repository permanently refuses its index.yaml or the chart's
+// archive, or does not list the chart.
 bool IsRefusedByIndex(const ChartReference& chart) {
   const std::string url = WithoutLastSlashes(chart.repository) + "/index.yaml";
   const net::HttpResponse response = AskServer(url, url);
