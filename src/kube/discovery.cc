@@ -1,3 +1,5 @@
+// Decodes the API server's aggregated discovery response (APIGroupDiscoveryList).
+
 #include "kube/discovery.h"
 
 #include <algorithm>

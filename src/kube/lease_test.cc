@@ -1,3 +1,5 @@
+// Tests the Lease annotations that switch the webhooks and the controllers off.
+
 #include "kube/lease.h"
 
 #include <gtest/gtest.h>

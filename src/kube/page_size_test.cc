@@ -1,3 +1,5 @@
+// Tests that the `limit` of a paginated list adapts to the size of the objects.
+
 #include "kube/page_size.h"
 
 #include <gtest/gtest.h>

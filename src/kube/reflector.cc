@@ -1,3 +1,7 @@
+// Lists and watches one API collection to keep an informer's cache up to date, like client-go's
+// reflector. One watch of each client, the "heartbeat", has a short timeout, so that a hanging API
+// server is noticed.
+
 #include "kube/reflector.h"
 
 #include <algorithm>
@@ -69,6 +73,7 @@ Reflector::~Reflector() {
   complaints_.Forget(target_.Describe());
 }
 
+// Makes every reflector with an open watch list again, on a new connection.
 void OpenWatches::Distrust() const {
   for (Reflector* reflector : all) reflector->ListSoon();
 }
@@ -116,8 +121,8 @@ void Reflector::StartList() {
   List({});
 }
 
-// Resources that have had objects get watches first. Polling an empty resource costs almost
-// nothing, and rarely delays anything.
+// Returns the priority for getting a watch. Resources that have had objects come first, because
+// polling an empty resource costs almost nothing, and rarely delays anything.
 int Reflector::rank() const { return (has_had_objects_ ? 2 : 0) + (target_.is_urgent ? 1 : 0); }
 
 std::string Reflector::api_group() const { return target_.path.substr(0, target_.path.rfind('/')); }

@@ -1,3 +1,5 @@
+// Tests the limit on concurrent watches and lists, and the polling of resources that get no watch.
+
 #include "kube/watch_limit.h"
 
 #include <gtest/gtest.h>

@@ -1,3 +1,6 @@
+// Checks that a policy may read an API resource, and builds the escaped URL path and query for the
+// read. A `tenant` is the namespace to which a namespaced policy is confined.
+
 #include "lookup/api_target.h"
 
 #include <algorithm>
@@ -12,6 +15,7 @@ namespace {
 
 base::Error Forbidden(std::string text) { return {base::ErrorCode::kForbidden, std::move(text)}; }
 
+// Returns true for /version and the paths of API discovery, such as /apis/apps/v1.
 bool IsDiscovery(std::string_view path) {
   if (path.ends_with('/')) path.remove_suffix(1);
   if (path == "/version" || path == "/api" || path == "/api/v1" || path == "/apis") return true;

@@ -1,3 +1,6 @@
+// Tests which API paths a policy may read, and that a namespaced policy (a "tenant") cannot leave
+// its namespace.
+
 #include "lookup/api_target.h"
 
 #include <gtest/gtest.h>

@@ -1,3 +1,6 @@
+// Runs the image registry and HTTP calls of policies for CLI commands, which wait for each result.
+// Results are kept for the whole command.
+
 #include "lookup/blocking_runner.h"
 
 #include <chrono>

@@ -1,3 +1,6 @@
+// Finds objects in the watch cache that policies read, and sets up the authorizer that answers from
+// the cached RBAC objects.
+
 #include "lookup/cache.h"
 
 #include <algorithm>
@@ -9,6 +12,7 @@
 namespace portcullis::lookup {
 namespace {
 
+// Returns those of `kinds` that are in the RBAC API group.
 CachedKinds RoleKinds(CachedKinds kinds) {
   std::erase_if(kinds, [](const auto& kind) { return kind->group != "rbac.authorization.k8s.io"; });
   return kinds;

@@ -1,3 +1,6 @@
+// Answers a Kyverno policy's reads of cluster objects, such as an `apiCall` or `resource.Get`, from
+// the API server or the watch cache, as far as --look-up allows them.
+
 #include "lookup/cluster_context.h"
 
 #include <optional>
@@ -42,6 +45,7 @@ bool MayExist(const ResourceName& resource) {
              nullptr;
 }
 
+// Turns NotFound into the error that the API server gives for an unknown path.
 Lookup MustExist(Lookup answer, const std::string& detail = {}) {
   return answer.state == Lookup::State::kNotFound ? Lookup::Failed(kNoSuchPath + detail)
                                                   : std::move(answer);

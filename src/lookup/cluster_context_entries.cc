@@ -11,6 +11,7 @@
 namespace portcullis::lookup {
 namespace {
 
+// Turns the `key` and `value` items of the field `list` into a map.
 doc::Value MapOfPairs(const doc::Value& object, std::string_view list, base::Arena& arena) {
   doc::MapBuilder out;
   for (const doc::Value& pair : doc::Items(object, list)) {

@@ -1,3 +1,7 @@
+// Makes the API calls, and starts the registry and HTTP tasks, that policy evaluations wait for. It
+// handles retries, deadlines and the memory limit. A "lane" is a queue of calls, usually those of
+// one policy or namespace.
+
 #include "lookup/fetcher.h"
 
 #include <algorithm>

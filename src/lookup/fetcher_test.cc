@@ -1,3 +1,5 @@
+// Tests how the list calls of policies are shared, parsed and kept within the memory limit.
+
 #include "lookup/fetcher.h"
 
 #include <gtest/gtest.h>

@@ -1,3 +1,6 @@
+// Parses a large list response from the API server item by item while it arrives, and adds the
+// `apiVersion` and `kind` that the items of built-in kinds lack.
+
 #include "lookup/list_reader.h"
 
 #include <span>
@@ -9,6 +12,8 @@
 namespace portcullis::lookup {
 namespace {
 
+// Returns the item with the `apiVersion` and `kind` that follow from its list, unless it has a
+// kind.
 doc::Value TypedItem(const doc::Value& item, const doc::Value& list, base::Arena& arena) {
   std::string_view kind = list.StringAt("kind");
   if (!kind.ends_with("List") || !item.is_map() || item.Find("kind") != nullptr) return item;

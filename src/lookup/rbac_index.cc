@@ -1,3 +1,6 @@
+// Indexes a cluster's RBAC bindings by subject, and its roles by name, to find a user's roles and
+// to authorize requests without asking the API server.
+
 #include "lookup/rbac_index.h"
 
 #include <algorithm>

@@ -1,3 +1,6 @@
+// Makes a policy's HTTP call, for `apiCall.service` or CEL's `http` library. It checks the headers,
+// and converts the response into a value for the policy.
+
 #include "lookup/service_call.h"
 
 #include <algorithm>
@@ -56,6 +59,8 @@ base::Result<net::HttpRequest> RequestOf(const provider::HttpCall& call) {
   return out;
 }
 
+// Converts a task's result, a three-digit HTTP status followed by the body, into the value that the
+// policy sees.
 Lookup ReadServiceResponse(std::string_view result, bool is_api_call, base::Arena& arena) {
   const int status = std::stoi(std::string(result.substr(0, 3)));
   const std::string_view text = result.substr(3);

@@ -1,3 +1,6 @@
+// Records which policies had a lookup that got no answer, so that the caller can apply their
+// failurePolicy.
+
 #include "lookup/task_runner.h"
 
 #include <algorithm>

@@ -25,6 +25,7 @@ class Service;
 namespace portcullis::lookup {
 
 struct TaskAnswer {
+  // kRefused is a definite error. kUndecided means that no definite answer came, as in an outage.
   enum class State : std::uint8_t { kDone, kRefused, kUndecided, kWaiting };
   State state = State::kWaiting;
   // The result, or the reason why there is none. The text outlives the evaluation.

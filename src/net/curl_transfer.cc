@@ -1,3 +1,6 @@
+// Sets up libcurl for one HTTP request, including TLS and the proxy, and collects the response or
+// the error.
+
 #include "net/curl_transfer.h"
 
 #if __has_include(<nss.h>)
@@ -44,6 +47,7 @@ void SetTrust(CURL* easy, transport::TrustStore* trust) {
   curl_easy_setopt(easy, CURLOPT_SSL_CTX_DATA, trust);
 }
 
+// Stores a response header line in `response`, if it is one that callers use.
 void KeepHeader(std::string_view line, HttpResponse& response) {
   if (go::EqualFold(line.substr(0, line.find(':')), "retry-after")) response.has_retry_after = true;
   for (const auto& [name, kept] :
@@ -57,7 +61,8 @@ void KeepHeader(std::string_view line, HttpResponse& response) {
   }
 }
 
-// As in client-go, an HTTPS proxy is verified like the server behind it.
+// Sets the CAs and the client certificate. As in client-go, an HTTPS proxy is verified like the
+// server behind it. Without a CA, nothing is verified.
 void SetTls(CURL* easy, const TlsOptions& tls) {
   ClearSystemCas(easy);
   SetPem(easy, CURLOPT_CAINFO_BLOB, tls.ca);

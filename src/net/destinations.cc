@@ -1,3 +1,6 @@
+// Protects against server-side request forgery. It parses URLs strictly, and its Guard checks hosts
+// against an allowlist and blocks addresses such as those of cloud metadata services.
+
 #include "net/destinations.h"
 
 #include <algorithm>
@@ -25,6 +28,8 @@ go::IpAddress Unmapped(const go::IpAddress& address) {
   return out;
 }
 
+// Returns true for an IP address without a zone, and for a name of lowercase letters, digits and
+// `.-_`.
 bool IsPlainHost(std::string_view host) {
   if (const auto address = go::ParseIpAddress(host); address.ok()) return address->zone.empty();
   return !host.empty() &&

@@ -1,3 +1,6 @@
+// Tests the HTTP client that checks hosts and addresses against an allowlist, and the DNS cache,
+// task pool and expiring cache that go with it.
+
 #include "net/guarded_client.h"
 
 #include <gtest/gtest.h>

@@ -1,3 +1,6 @@
+// The asynchronous HTTP client behind calls to the API server. It runs libcurl on a libuv event
+// loop. "Bulk" requests are not urgent, so their sockets are polled by a timer.
+
 #include "net/http_client.h"
 
 #include <algorithm>
@@ -215,7 +218,8 @@ void HttpClient::DriveBulk() {
   Deliver(bulk_);
 }
 
-// Callbacks run after libcurl has returned, because it must not be re-entered.
+// Runs the callbacks for new data and finished transfers. Call it after libcurl has returned,
+// because libcurl must not be re-entered.
 void HttpClient::Deliver(void* multi) {
   int count = 0;
   for (const CallId id : std::exchange(with_data_, {})) {

@@ -1,3 +1,7 @@
+// Resolves host names on background threads, and caches their addresses. While DNS is down, the
+// last known addresses stay in use. A "lane" is a group of callers with a limited number of
+// threads.
+
 #include "net/name_cache.h"
 
 #include <netdb.h>

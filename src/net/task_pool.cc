@@ -1,3 +1,6 @@
+// Runs blocking network tasks, such as image verification, on threads that are started on demand. A
+// "lane" is a group of tasks, usually those for one host, with a limited number of threads.
+
 #include "net/task_pool.h"
 
 #include <algorithm>

@@ -1,3 +1,6 @@
+// Reads a policy's rules to work out which controllers, RBAC permissions, lookups and network
+// access the policy needs from the installation.
+
 #include "controllers/requirements/requirements.h"
 
 #include <algorithm>
@@ -30,6 +33,7 @@ std::string KindOfTarget(const Value& target) {
   return KindWithVersion(target.StringAt("apiVersion"), target.StringAt("kind"));
 }
 
+// Returns the objects that the rule looks up, including those that the paths of its API calls name.
 std::vector<analysis::Objects> LookUpsOf(const analysis::Rule& rule) {
   std::vector<analysis::Objects> out(rule.looked_up.begin(), rule.looked_up.end());
   for (const std::string_view path : rule.api_paths) {
@@ -132,6 +136,8 @@ class RuleRequirements {
   }
 
  private:
+  // Returns the resources that the `match` block of a classic rule names, as permissions without
+  // verbs.
   std::vector<Permission> Matched(const Value& match) {
     std::vector<Permission> out;
     for (const Value& filter : FiltersOf(match)) {
@@ -142,6 +148,8 @@ class RuleRequirements {
     return out;
   }
 
+  // Returns the resources of the spec's `field`, such as matchConstraints, as permissions without
+  // verbs.
   std::vector<Permission> Constrained(std::string_view field) {
     std::vector<Permission> out;
     for (const KindResource& one : policy::kyverno::ResourcesOfRules(doc::MapAt(spec_, field)))
@@ -240,6 +248,8 @@ class RuleRequirements {
     if (is_listed) out_.AddRule(kMutateController, objects, {"list"});
   }
 
+  // Adds what writing these objects needs besides: the TTL controller if the rule sets a TTL label,
+  // and `bind` or `escalate` for RBAC objects.
   void AddConsequences(const ControllerName& controller, const Permission& written) {
     if (SetsTtl(rule_)) AddTtl({written});
     out_.AddEscalation(controller, written, rule_.bound_roles);

@@ -1,3 +1,7 @@
+// Adds what policies need to a Helm values file, and keeps the file's comments and layout. Each
+// addition (a "grant") gets a comment that names its policies. A risky one is written only as a
+// comment.
+
 #include "controllers/requirements/values_file.h"
 
 #include <algorithm>
@@ -188,6 +192,7 @@ std::string EditedText(const std::string& text, const Value& written, const Valu
   return yaml::WithEdits(text, std::move(edits));
 }
 
+// Returns the comment that describes a grant which is not added because of its risk.
 std::string WithheldGrant(const ChartGrant& grant, base::Arena& arena) {
   const std::string path = doc::RenderPath(grant.Path());
   return CommentLines("NOT GRANTED for " + base::Join(grant.policies)) +

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_CONTROLLERS_STATUS_KYVERNO_WEBHOOKS_H_
 #define PORTCULLIS_CONTROLLERS_STATUS_KYVERNO_WEBHOOKS_H_
 
-// While Kyverno has webhooks, the status of policies is left to Kyverno. Kyverno overwrites any
-// other status, and does not enforce a classic policy whose status says that it is not ready.
+// Detects whether Kyverno has webhooks. While it does, the status of policies is left to Kyverno,
+// because it overwrites any other status, and does not enforce a classic policy whose status says
+// that it is not ready.
 
 #include "kube/api_client.h"
 

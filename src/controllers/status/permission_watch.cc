@@ -1,3 +1,6 @@
+// Sends and caches the SubjectAccessReviews behind the status conditions of policies, and
+// periodically queues the policies again to notice changes to RBAC.
+
 #include "controllers/status/permission_watch.h"
 
 #include <utility>
