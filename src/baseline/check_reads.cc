@@ -1,3 +1,6 @@
+// Works out which fields of an object one Kyverno rule or CEL validation reads. A baseline (the
+// committed file of accepted findings) uses this to ignore edits to unrelated fields.
+
 #include "baseline/check_reads.h"
 
 #include <algorithm>
@@ -54,6 +57,7 @@ Keys KeysOfPath(std::string_view path) {
   return doc::ParsePointer("/" + std::string(path)).value_or({});
 }
 
+// Marks the Pod fields that one level of the Pod Security Standards checks as read.
 void AddPodSecurity(const PodSecurityReads& level, ReadFields& pod) {
   const auto add = [](ReadFields& parent, std::string_view paths) {
     for (const std::string_view path : project::Split(paths, ' ')) parent.At(KeysOfPath(path));
@@ -100,6 +104,7 @@ Value WithOneValidation(const Value& block, std::string_view key, std::size_t nu
   return doc::WithEntry(arena, out, "variables", kept.Build(arena));
 }
 
+// Picks one check out of its policy, analyses it, and collects the fields that it reads.
 class ReadsFinder {
  public:
   ReadsFinder(const Value& policy, const Check& check)
@@ -181,6 +186,8 @@ class ReadsFinder {
     for (const std::string& key : read.tested_keys) node.members[key];
   }
 
+  // Records that the check reads the path `keys`. The first key is a root such as `object` or
+  // `params`.
   void Add(const Keys& keys, const analysis::Read& read) {
     const std::string& root = keys.front();
     const std::span<const std::string> below = std::span(keys).subspan(1);

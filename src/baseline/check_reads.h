@@ -27,7 +27,7 @@ struct Check {
   std::size_t validation = 0;
   // The kind of the checked object, such as "Deployment".
   std::string kind = {};
-  // Whether to include the fields that match conditions and preconditions read. Set this for an
+  // If true, the fields that match conditions and preconditions read are included. Set this for an
   // evaluation error, which may come from one of those conditions.
   bool with_conditions = false;
 

@@ -1,3 +1,7 @@
+// Matches the problems that a run finds against a baseline, the committed file of accepted
+// problems. An entry follows its object to another file, but not to a namesake (another object of
+// the same kind, namespace and name). A release is a Flux or Argo CD object that deploys objects.
+
 #include "baseline/comparison.h"
 
 #include <algorithm>
@@ -8,6 +12,7 @@
 namespace portcullis::baseline {
 namespace {
 
+// Returns `id` without its digests and release, so that it still matches after a value has changed.
 Identity PlaceOf(Identity id) {
   id.digest.clear();
   id.value.clear();
@@ -178,6 +183,8 @@ std::vector<std::string> Comparison::OtherSources(const Identity& id) const {
   return sources;
 }
 
+// Returns true if --update-baseline replaces or drops the entry, because this run has looked for
+// its problem.
 bool Comparison::IsReplaced(const Entry& entry) const {
   return Applies(entry) && (entry.scope.command.empty() || entry.scope.command == scope_.command) &&
          (allowances_.at(entry.id).used != 0 || coverage_.Covers(entry.id));

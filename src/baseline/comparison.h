@@ -42,7 +42,7 @@ struct Observation {
   // Returns true if the release named in the given entry no longer deploys the object's source.
   // Another release may then use that entry.
   std::function<bool(const Identity&)> is_release_gone = {};
-  // Returns the digests that earlier Portcullis releases stored in this format. An entry with one
+  // Returns the digests that earlier Portcullis versions stored in this format. An entry with one
   // of them accepts the problem too, and an update replaces it.
   std::function<std::vector<std::string>()> former_digests = {};
   // Called if an entry with one of the `former_digests` accepts the problem.

@@ -1,3 +1,6 @@
+// Tests which problems a baseline (the committed file of accepted problems) accepts when objects
+// change or move, and how entries of older file formats are matched, read and written.
+
 #include "baseline/comparison.h"
 
 #include <gtest/gtest.h>
@@ -12,6 +15,8 @@
 namespace portcullis::baseline {
 namespace {
 
+// A fake Coverage. `gone` lists the files that no longer define their object, and `outside` lists
+// those that the run has not read.
 struct KnownCoverage : Coverage {
   bool IsGone(const Identity& entry) override { return gone.contains(entry.source); }
   bool Covers(const Identity& entry) override { return !outside.contains(entry.source); }
@@ -21,6 +26,7 @@ struct KnownCoverage : Coverage {
   std::set<std::string> outside;
 };
 
+// Returns the identity of a sample problem in the file `source`.
 Identity In(const std::string& source, Section section = Section::kFindings) {
   return {section, "check", "part", "Pod/shop/web", "spec.hostPID", "digest", "", source};
 }

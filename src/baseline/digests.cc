@@ -1,3 +1,7 @@
+// Hashes Kubernetes objects, Helm values and patches for a baseline, the committed file of accepted
+// findings. The values of Secrets are left out, and most digests also ignore routine edits such as
+// a new image tag. Users have committed these digests, so the algorithms must not change.
+
 #include "baseline/digests.h"
 
 #include <algorithm>
@@ -23,6 +27,7 @@ using doc::Value;
 // A string in a list is identified by its text up to this length, and otherwise by its index.
 constexpr std::size_t kMaxName = 100;
 
+// Returns the text to hash for a scalar. An image loses its tag and digest.
 std::string ScalarText(std::string_view key, const Value& value) {
   if (!value.is_string()) return json::ToString(value);
   return std::string(key == "image" ? RepositoryOfImage(value.as_string()) : value.as_string());
@@ -77,6 +82,7 @@ bool IsRoutineSetting(std::string_view name, const Value& value) {
   return IsTagOrReplicas(name, value);
 }
 
+// Returns the text to hash for a string setting. An image's version is replaced with a fixed word.
 std::string TextOfSetting(std::string_view key, std::string_view text) {
   const bool is_image =
       key == "image" || key == "images" || key == "imageName" || key.ends_with("Image");
@@ -120,6 +126,8 @@ Value WithoutRoutineSettings(const Value& written, std::string_view key, const D
 
 std::string SortedYaml(const Value& value) { return yaml::ToString(value, {.sort_keys = true}); }
 
+// Returns the text to hash for a document that does not parse, such as a template. If it defines
+// only Secrets, a fixed text stands in for it.
 std::string UnparsedText(std::string_view text) {
   if (!project::Mentions(text, "kind: Secret")) return std::string(text);
   const std::multiset<std::string_view> kinds = project::KindsInTemplate(text);

@@ -1,3 +1,5 @@
+// Formats the key of a baseline entry (an accepted finding) for messages to the user.
+
 #include "baseline/entry.h"
 
 namespace portcullis::baseline {

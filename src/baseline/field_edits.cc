@@ -1,3 +1,6 @@
+// Sets or removes many fields of a Kubernetes object in one call, without copying a map or list
+// again for each changed child.
+
 #include "baseline/field_edits.h"
 
 #include <algorithm>
@@ -13,6 +16,7 @@ namespace {
 
 using doc::Value;
 
+// A map member or list item with its new value, or with nullopt if it is to be removed.
 struct ChangedChild {
   const Value* old;  // points into the parent map or list
   std::optional<Value> value;

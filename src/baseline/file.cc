@@ -1,3 +1,6 @@
+// Parses, validates and writes the YAML of a baseline, the committed file that lists accepted
+// findings, warnings and inputs that could not be checked.
+
 #include "baseline/file.h"
 
 #include <algorithm>
@@ -81,8 +84,8 @@ Entry EntryFrom(const Value& item, Section section, std::int64_t file_version) {
   for (const auto& [key, member] : KeysOf(section)) entry.id.*member = item.StringAt(key);
   entry.scope = {std::string(item.StringAt("environment")), std::string(item.StringAt("command"))};
   entry.count = std::clamp<std::int64_t>(doc::IntegerAt(item, "count", 1), 0, kMaxEntryCount);
-  // An entry in the `namesakes` list means the same in every format version, so its version is not
-  // read.
+  // An entry in the `namesakes` list only records where another object of the same name is defined.
+  // It means the same in every format version, so its version is not read.
   if (section != Section::kNamesakes) entry.version = doc::IntegerAt(item, "version", file_version);
   entry.reason = item.StringAt("reason");
   entry.file = item.StringAt("file");

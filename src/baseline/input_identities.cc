@@ -1,3 +1,7 @@
+// Computes the keys under which a baseline (the committed file of accepted problems) lists
+// warnings, invalid inputs and inputs that could not be checked, such as a chart that was not
+// rendered. A key may include a digest of the "unread" content, which no policy has checked.
+
 #include "baseline/input_identities.h"
 
 #include <algorithm>
@@ -51,6 +55,7 @@ doc::Path FieldAtPlace(const input::Document& object, const base::SourceSpan& pl
   return path;
 }
 
+// Returns the files that the chart or kustomization at `path` is built from.
 std::set<std::string> FilesOfInput(project::Graph& graph, const std::string& path) {
   const std::string root = project::AbsolutePath(path);
   if (graph.ChartIn(root) == nullptr) return project::KustomizeBuild(graph, root, {}).paths();
@@ -63,6 +68,8 @@ std::set<std::string> FilesOfInput(project::Graph& graph, const std::string& pat
   return files;
 }
 
+// Masks likely passwords in each text and, if `files.patches` is set, the values that patches may
+// write into Secrets.
 std::vector<std::string> AllWithoutPasswords(std::vector<std::string> texts,
                                              const InputFiles& files) {
   for (std::string& text : texts) {
@@ -112,6 +119,8 @@ std::vector<std::string> TextsWithoutSecretPatches(project::Graph& graph,
   return texts;
 }
 
+// Returns the concatenated digests of the files that the input at `path` is built from, with
+// secrets left out.
 std::string DigestOfFiles(const InputFiles& files, const std::string& path) {
   std::string parts = TextsDigest(AllWithoutPasswords(
       TextsWithoutSecretPatches(files.graph, files.WithoutSecrets(path)), files));

@@ -1,3 +1,6 @@
+// Walks a Kubernetes object along the tree of fields that a policy rule reads, to list those fields
+// or to turn their values into a text that can be hashed.
+
 #include "baseline/read_fields.h"
 
 #include <algorithm>
@@ -32,6 +35,8 @@ class ReadCursor {
   bool is_read() const { return is_whole_ || !nodes_.empty(); }
   bool is_ordered() const { return is_whole() || Any(&ReadFields::is_ordered); }
 
+  // Returns true if the rule reads the same fields below both cursors, and does not depend on the
+  // order of their items.
   bool ReadsAlike(const ReadCursor& other) const {
     return !is_whole_ && !Any(&ReadFields::is_ordered) &&
            std::ranges::equal(nodes_, other.nodes_,
@@ -80,6 +85,7 @@ class ReadCursor {
   bool is_item_ = false;
 };
 
+// Returns the parts of `value` that the rule reads as text, including which fields are absent.
 std::string ReadText(const Value& value, const ReadCursor& cursor) {
   std::vector<std::string> parts;
   if (value.is_list()) {
@@ -98,6 +104,7 @@ std::string ReadText(const Value& value, const ReadCursor& cursor) {
   return (value.is_map() ? "{" : "absent{") + base::Join(parts, ",") + "}";
 }
 
+// Adds the paths at or below `path` that the rule reads and that exist to `places`.
 void AddPlaces(const Value& value, const ReadCursor& cursor, doc::Path& path,
                ReadFields::Places& places) {
   if (IsListOfMaps(value)) {

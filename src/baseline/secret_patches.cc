@@ -1,3 +1,6 @@
+// Masks what Kustomize patches may write into a Secret's `data` or `stringData`, so that the
+// digests in a baseline (the committed file of accepted findings) do not depend on secret values.
+
 #include "baseline/secret_patches.h"
 
 #include <algorithm>
@@ -42,6 +45,8 @@ Value WithPatchedDataHidden(const Value& patch, base::Arena& arena) {
   return members.Build(arena);
 }
 
+// Masks the data that the inline patches anywhere in `value` write, if their target may be a
+// Secret.
 Value WithInlinePatchesHidden(const Value& value, base::Arena& arena) {
   // Search inside strings too, because a patch may add another patch to a Flux or Argo CD object.
   if (value.is_string() && value.as_string().find_first_of("\n{") != std::string_view::npos)
@@ -63,6 +68,8 @@ Value WithInlinePatchesHidden(const Value& value, base::Arena& arena) {
   return members.Build(arena);
 }
 
+// Returns true if the patch writes to `data`, and its target may select Secrets without naming that
+// kind.
 bool WritesDataWithoutKind(const project::PatchFields& patch) {
   return !patch.body.root.is_null() && project::MaySelectSecrets(patch.target) &&
          patch.target.StringAt("kind") != "Secret" &&

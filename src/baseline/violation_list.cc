@@ -1,3 +1,7 @@
+// Lists the fields that make an object fail a policy check, although the check reports at most one.
+// It repairs fields in a copy of the object until the check passes. A baseline (the committed file
+// of accepted findings) can then accept each violation separately.
+
 #include "baseline/violation_list.h"
 
 #include <algorithm>
@@ -38,6 +42,8 @@ bool StartsWith(doc::PathView path, doc::PathView start) {
   return path.size() >= start.size() && std::ranges::equal(path.first(start.size()), start);
 }
 
+// Returns the path of the innermost list item at or above `path`, or an empty path if there is
+// none.
 doc::PathView ItemAround(doc::PathView path) {
   while (!path.empty() && !path.back().is_index()) path = path.first(path.size() - 1);
   return path;
@@ -79,6 +85,7 @@ std::vector<doc::Path> ImagesIn(const Value& object, const ReadFields& reads) {
   return images;
 }
 
+// Returns a copy of `object` in which `change` is applied to the image at each path in `images`.
 template <typename Change>
 Value WithImages(const Value& object, std::span<const doc::Path> images, base::Arena& arena,
                  const Change& change) {
@@ -88,6 +95,8 @@ Value WithImages(const Value& object, std::span<const doc::Path> images, base::A
   return WithEdits(object, std::move(edits), arena).value_or(object);
 }
 
+// Searches for field changes ("repairs") that make the check pass. Each repair that remains at the
+// end is one violation.
 class RepairSearch {
  public:
   RepairSearch(const FailedCheck& check, base::Arena& arena)

@@ -1,3 +1,6 @@
+// Tests the parts that identify a finding in a baseline (the committed file of accepted findings):
+// which fields a CEL expression reads, which fields violate a check, and what digests ignore.
+
 #include "baseline/violation_list.h"
 
 #include <gtest/gtest.h>
@@ -29,6 +32,7 @@ class ReadsTest : public testing::Test {
     return ReadsOf(policy, {.rule = "", .validation = 1, .kind = "Pod"}).object;
   }
 
+  // Returns true if the objects `a` and `b` differ in a field that the expression reads.
   bool Tells(std::string_view expression, const std::string& a, const std::string& b) {
     const ReadFields reads = ReadsOfCel(expression);
     return reads.Text(Parse(a)) != reads.Text(Parse(b));

@@ -1,3 +1,6 @@
+// Handles fatal signals such as SIGSEGV. It writes the version, the policy that was being evaluated
+// and the stack addresses to standard error, and then ends the process.
+
 #include "exe/crash_report.h"
 
 #include <pthread.h>
@@ -56,6 +59,7 @@ void WriteAddress(std::string_view label, std::uintptr_t address) {
   WriteLine({label, ": 0x", std::string_view(digits.data(), end)});
 }
 
+// Writes the policy and the kind of request that the crashing thread was evaluating, if any.
 void WriteEvaluation() {
   const policy::EvaluationWatch* watch = policy::EvaluationWatch::OfThisThread();
   if (watch == nullptr) return;

@@ -1,3 +1,6 @@
+// Finds the load address and build ID of the running executable, which a crash report needs so that
+// its stack addresses can be turned into function names.
+
 #include "exe/loaded_image.h"
 
 #include <cstddef>
@@ -43,6 +46,7 @@ std::string_view BuildIdAmong(std::string_view notes) {
   return {};
 }
 
+// The callback for dl_iterate_phdr. It fills in the LoadedImage at `out`.
 int ReadFirstImage(dl_phdr_info* info, std::size_t /*size*/, void* out) {
   LoadedImage& image = *static_cast<LoadedImage*>(out);
   image.load_address = info->dlpi_addr;

@@ -1,3 +1,6 @@
+// Gives the program's threads a stack that is large enough for deeply nested documents and
+// expressions, and an alternate signal stack on which a stack overflow can be reported.
+
 #include "exe/thread_stacks.h"
 
 #include <dlfcn.h>
@@ -18,6 +21,7 @@ constexpr std::size_t kStackBytes = std::size_t{8} << 20U;
 constexpr std::size_t kStackBytes = std::size_t{64} << 20U;  // unoptimised frames are larger
 #endif
 
+// Owns pthread attributes that ask for a stack of kStackBytes.
 class LargeStack {
  public:
   LargeStack() {
@@ -68,6 +72,8 @@ void* RunWithSignalStack(void* owned) {
   return start->function(start->argument);
 }
 
+// Starts a thread with an alternate signal stack. The thread gets a large stack unless the caller
+// has passed attributes.
 [[maybe_unused]] int CreateThread(ThreadCreator* create, pthread_t* thread,
                                   const pthread_attr_t* attributes, ThreadStart start) {
   auto* owned = new ThreadStart(start);

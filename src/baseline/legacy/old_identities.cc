@@ -1,5 +1,6 @@
-// Computes the identities under which baseline formats 2 and 3 recorded unchecked inputs, errors
-// and warnings.
+// Computes the identities (lookup keys) under which formats 2 and 3 of a baseline, the committed
+// file of accepted problems, recorded errors, warnings and inputs that could not be checked. Each
+// problem gets several candidates, because Portcullis versions hashed its content differently.
 
 #include <initializer_list>
 #include <string_view>
@@ -31,6 +32,8 @@ Value WithoutImagesAndReplicas(const Value& value, base::Arena& arena) {
   return members.Build(arena);
 }
 
+// Returns the digest that format 2 stored for an unchecked object. It ignores `metadata`, images
+// and numbers of replicas.
 std::string Version2ValuesDigest(const Value& object) {
   base::Arena arena;
   return ObjectDigest(
@@ -57,6 +60,7 @@ constexpr DigestRules kFirstVersion3Rules = {
           return std::string(project::Mentions(text, "kind: Secret") ? "Secret" : text);
         }};
 
+// The digest rules of the later Portcullis releases with format 3.
 constexpr DigestRules kLaterVersion3Rules = {
     .is_routine = IsTagOrReplicas,
     .string_text =
@@ -79,7 +83,8 @@ std::vector<Identity> WithEachDigest(const Identity& id,
 OldIdentities OldIdentitiesOfUnchecked(project::UncheckedInput unchecked, const InputFiles& files) {
   project::UncheckedReason& reason = unchecked.reason;
   const project::OldRecord& old = reason.old;
-  // The old entry for that source belongs to another Flux or Argo CD object.
+  // Older versions wrote no entry for this input. An old entry that names the same chart or
+  // directory belongs to another Flux or Argo CD object, so it must not match.
   if (old.is_unnoticed && !old.source.empty()) return {};
   if (reason.error) {
     if (old.source.empty()) return {};  // no old baseline could accept this error

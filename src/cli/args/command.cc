@@ -1,3 +1,5 @@
+// Implements the types in which the CLI's commands and flags are declared.
+
 #include "cli/args/command.h"
 
 #include <algorithm>
@@ -7,6 +9,7 @@
 namespace portcullis::cli {
 namespace {
 
+// Splits a part of a flag's declaration, such as "-r,--resource" or "on|off", at `separator`.
 std::vector<std::string> SpecParts(std::string_view text, char separator) {
   std::vector<std::string> parts(1);
   for (const char c : text) {

@@ -27,6 +27,7 @@ std::size_t HelpWidth() {
   return width == 0 ? kUsual : std::max(width, kNarrowest);
 }
 
+// Builds the help text of one command.
 class HelpPage {
  public:
   explicit HelpPage(const Command& command) : command_(command) {}

@@ -1,3 +1,7 @@
+// Parses the command line with CLI11, and merges in the settings of portcullis.yaml. It also
+// accepts the flag syntax of Go programs and ignores klog's flags, so that command lines written
+// for Kyverno's CLI keep working.
+
 #include "cli/args/parser.h"
 
 #include <CLI/CLI.hpp>
@@ -28,6 +32,7 @@ bool IsBracketed(std::string_view word) { return word.starts_with('[') && word.e
 // This character temporarily replaces a comma in a file name, because the parser splits the values
 // of an option at commas.
 constexpr char kCommaInName = '\x1F';
+// Replaces the commas in an argument's value with kCommaInName if the value names an existing path.
 std::string WithMarkedCommas(std::string word) {
   const std::size_t equals = word.starts_with('-') ? word.find('=') : std::string::npos;
   const std::size_t start = equals == std::string::npos ? 0 : equals + 1;
@@ -39,6 +44,8 @@ std::string WithMarkedCommas(std::string word) {
   return word;
 }
 
+// Restores a parsed value: puts its commas back, and removes the space that was appended after
+// brackets.
 std::string WithoutMarks(std::string word) {
   std::ranges::replace(word, kCommaInName, ',');
   const std::string_view front(word.data(), word.empty() ? 0 : word.size() - 1);
@@ -158,11 +165,13 @@ std::string ValueOf(const Flag& flag, const CLI::Option& option) {
   return text.empty() ? base::Join(option.results(), "\n") : text;
 }
 
+// Returns ": did you mean X?" if one of the `known` names is close to `word`, and otherwise "".
 std::string Suggestion(const std::string& word, const std::vector<std::string>& known) {
   const std::string_view near = base::ClosestName(word, known);
   return near.empty() ? "" : ": did you mean " + std::string(near) + "?";
 }
 
+// Returns the error message for a flag that the command does not have.
 std::string UnknownOption(const Command& command, std::string word) {
   word.resize(std::min(word.find('='), word.size()));
   std::vector<std::string> names;

@@ -45,6 +45,7 @@ std::vector<Setting> WithSettings(std::vector<Setting> shared, const std::vector
   return shared;
 }
 
+// Appends the command-line arguments that stand for one setting to `out`.
 void AddSetting(const Setting& setting, SettingWords& out) {
   const std::string& option = setting.key->option;
   auto& [words, place] = out.options.emplace_back();
@@ -58,6 +59,8 @@ void AddSetting(const Setting& setting, SettingWords& out) {
   out.words.insert(out.words.end(), words.begin(), words.end());
 }
 
+// Adds the arguments for `settings` to `out`, except for settings that the command does not use or
+// that the command line overrides.
 void AddWords(const Command& command, const Parsed& parsed, const std::vector<Setting>& settings,
               ProjectWords& out) {
   const auto is_given = [&command](const std::string& name) {

@@ -1,3 +1,7 @@
+// Reads the policies, exceptions and CRDs for `convert --cluster` from the API server. For `--to
+// native`, it also reads which namespaces and users the installed Kyverno or Portcullis exempts,
+// because the ValidatingAdmissionPolicies need those exemptions built in.
+
 #include "cli/commands/convert_cluster.h"
 
 #include <utility>
@@ -22,6 +26,8 @@ base::Result<doc::Value> ConfigMapData(background::ClusterClient& client, const 
   return doc::MapAt(config, "data");
 }
 
+// Returns the exemptions in Kyverno's ConfigMap, and the namespaces from which it accepts
+// exceptions.
 base::Result<ConvertInstallation> InstallationOfKyverno(background::ClusterClient& client,
                                                         const migrate::Kyverno& kyverno,
                                                         base::Arena& arena) {
@@ -35,6 +41,8 @@ base::Result<ConvertInstallation> InstallationOfKyverno(background::ClusterClien
   return out;
 }
 
+// Returns the same settings for an installed Portcullis, from its flags and, with --kyverno-compat,
+// from Kyverno's ConfigMap.
 base::Result<ConvertInstallation> InstallationOfPortcullis(background::ClusterClient& client,
                                                            const migrate::Portcullis& portcullis,
                                                            base::Arena& arena) {

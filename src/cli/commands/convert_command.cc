@@ -1,4 +1,4 @@
-// `convert` turns classic policies into CEL policies, with exceptions and tests (docs/convert.md).
+// `convert` turns classic Kyverno policies, exceptions and tests into CEL ones (docs/convert.md).
 
 #include <unistd.h>
 

@@ -1,3 +1,6 @@
+// Runs Kyverno CLI tests for `convert` without printing anything. It compares the results before
+// and after the conversion, to find the test cases that the converted policies have broken.
+
 #include "cli/commands/convert_test_runs.h"
 
 #include <algorithm>

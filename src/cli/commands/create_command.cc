@@ -37,6 +37,8 @@ namespace {
 
 using doc::Value;
 
+// Builds the object that a `create` subcommand prints, such as a Test or a PolicyException, from
+// the subcommand's flags.
 class Scaffold {
  public:
   Scaffold(const CreateArgs& args, std::int64_t now_ns) : args_(args), now_ns_(now_ns) {}
@@ -83,11 +85,14 @@ class Scaffold {
     }
     return out;
   }
+  // Returns the comma-separated values of all occurrences of an option, or `fallback` if there are
+  // none.
   Words All(const std::string& option, const Words& fallback = {}) {
     Words out;
     for (const Words& words : Each(option, 1)) out.insert(out.end(), words.begin(), words.end());
     return out.empty() ? fallback : out;
   }
+  // Returns the option's last value, or `fallback` if the option was not given.
   std::string One(const std::string& option, const char* fallback = "") const {
     const Words& given = args_.options.at(option);
     return given.empty() ? fallback : given.back();
@@ -98,6 +103,7 @@ class Scaffold {
     for (const std::string& word : words) list.Add(doc::MakeString(arena_, word));
     return list.Build(arena_);
   }
+  // Turns KEY=VALUE words into a map. Records an error for a word of another form.
   Value Assignments(std::span<const std::string> words) {
     doc::MapBuilder map;
     for (const std::string& word : words) {
@@ -245,10 +251,12 @@ class Scaffold {
   }
 
   bool IsForContainers() const { return !args_.options.at("container").empty(); }
+  // Returns the name by which the exception refers to `policy`. It has a prefix with --container.
   std::string Referred(const std::string& policy) const {
     return std::string(IsForContainers() ? model::kContainersPrefix : "") + policy;
   }
 
+  // Sets and validates the annotations that limit the exception to some containers and namespaces.
   void Containers() {
     if (IsForContainers() == All("in-namespace").empty())
       error_ = "--container and --in-namespace need each other";
@@ -326,6 +334,8 @@ class Scaffold {
     });
   }
 
+  // Returns the time that --expires stands for, or "" for `never`. `fallback` is the flag's
+  // default.
   std::string Expiry(const char* fallback) {
     std::string text = One("expires", fallback);
     if (text == "never") return {};

@@ -17,7 +17,7 @@
 namespace portcullis::cli {
 namespace {
 
-// In `results`, NAME stands for the policy's name.
+// The YAML texts of one example. In `results`, NAME stands for the policy's name.
 struct ExamplePolicy {
   std::string_view name;
   std::string_view kind;

@@ -31,6 +31,7 @@ struct RecordedResult {
   auto operator<=>(const RecordedResult&) const = default;
 };
 
+// Evaluates a new test's policies on its resources, and fills in the test's `results`.
 class ResultRecorder {
  public:
   ResultRecorder(const Args& args, base::Arena& arena)

@@ -1,3 +1,6 @@
+// Works out which options and files the old and the new side of `portcullis diff` use. For --since
+// and for REVISION:PATH arguments, it checks out the Git revision and points the paths into it.
+
 #include "cli/commands/diff_inputs.h"
 
 #include <algorithm>
@@ -22,12 +25,14 @@
 namespace portcullis::cli {
 namespace {
 
+// Prints the error and returns false.
 bool RefuseDiff(const base::Error& error) {
   report::PrintText(
       report::DiagnosticText(report::Printable({input::Severity::kError, error}), false), stderr);
   return false;
 }
 
+// Returns true for standard input or a named pipe, which only one side could read.
 bool IsReadOnce(const std::string& path) {
   std::error_code error;
   return path == "-" || std::filesystem::is_fifo(path, error);

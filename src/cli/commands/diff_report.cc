@@ -1,3 +1,7 @@
+// Formats the result of `portcullis diff` as text or as a JSON or YAML document: the objects whose
+// admission decision differs between the old and the new policies. An "objection" is a violation or
+// an evaluation error, and an "effect" is a mutation, a generated object or a deletion.
+
 #include "cli/commands/diff_report.h"
 
 #include <algorithm>
@@ -97,6 +101,7 @@ Value VerdictDocument(const project::VerdictChange& change, base::Arena& arena) 
   return item.Build(arena);
 }
 
+// Returns how severe the decision's first objection is, or -1 if it has none.
 int StrengthOf(const Decision& decision) {
   return decision.objections.empty() ? -1 : decision.objections.front().strength();
 }
@@ -112,6 +117,7 @@ const PlacedDecision& StricterSide(const DecisionChange& change) {
                                                                                   : *change.after;
 }
 
+// Returns the text for one object whose decision has changed: a headline, and then the details.
 std::string ChangeEntry(const DecisionChange& change, const report::Style& style,
                         std::size_t width) {
   static const Decision kNothing;

@@ -1,3 +1,7 @@
+// Speeds up `diff --since` by finding the manifest files that need no second evaluation. The old
+// revision's results for a file can be reused if the file, the policies, the settings and the
+// objects that policies look up are unchanged.
+
 #include "cli/commands/diff_reuse.h"
 
 #include <algorithm>
@@ -32,6 +36,7 @@ bool HaveSameBytes(const std::string& old_path, const std::string& new_path) {
   return bytes && bytes == project::FileBytes(new_path);
 }
 
+// Returns true if the two files have the same content, and are parsed with the same options.
 bool ReadAlike(const InputFile& a, const InputFile& b) {
   return a.spool == nullptr && b.spool == nullptr && a.size == b.size && a.text == b.text &&
          a.from_folder == b.from_folder && a.kustomized == b.kustomized &&

@@ -60,6 +60,7 @@ base::Result<void> WriteCounterexamples(const std::string& path, const search::R
   return base::WriteUnlessRead(path, text);
 }
 
+// Describes a policy condition that the search has not seen both true and false.
 const char* NeverText(const search::Condition& condition) {
   return condition.was_true ? "never false" : condition.was_false ? "never true" : "never reached";
 }
@@ -159,6 +160,7 @@ std::vector<std::string> SettingsBeyondSearch(Args side) {
   return values;
 }
 
+// Runs the search for one environment of portcullis.yaml, and reports the limits that it met.
 search::Result SearchEnvironment(DiffSide& before, DiffSide& after, base::Arena& arena) {
   const Args& args = after.args();
   TargetClusterOf(args);

@@ -1,3 +1,7 @@
+// `portcullis diff` compares an old and a new set of policies, called its sides. This file
+// evaluates the manifests with one side's policies and records the admission decisions. It then
+// pairs the objects of both sides to find the decisions that changed.
+
 #include "cli/commands/diff_side.h"
 
 #include <algorithm>
@@ -18,6 +22,7 @@
 namespace portcullis::cli {
 namespace {
 
+// Returns the policies whose `bound` flag equals `is_bound`.
 std::vector<const policy::PolicyInfo*> PoliciesByBinding(const engine::PolicySet& set,
                                                          bool is_bound) {
   std::vector<const policy::PolicyInfo*> out;

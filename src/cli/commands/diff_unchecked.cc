@@ -1,3 +1,7 @@
+// Records the inputs that the old or the new side of `diff --since` could not check or build, such
+// as a remote chart. A change to such an input cannot be compared, so it gets a warning, and exit
+// status 3 if `failOn` or `strict` in portcullis.yaml asks for that.
+
 #include "cli/commands/diff_unchecked.h"
 
 #include <algorithm>
@@ -25,6 +29,7 @@ Args WithBaseline(Args args, const UncomparedSettings& settings) {
   return args;
 }
 
+// Returns a hash of the unchecked content, which shows whether it differs between the sides.
 std::string ContentOf(const project::UncheckedInput& unchecked) {
   const project::UncheckedReason& reason = unchecked.reason;
   std::string hashes;
@@ -51,6 +56,7 @@ bool HasChangedFile(const std::string& path, const project::ChangedFiles& change
                              });
 }
 
+// Returns the key that identifies the part's input on both sides.
 auto InputOf(const UncheckedPart& part) {
   return std::tie(part.environment, part.source, part.object);
 }
@@ -100,6 +106,8 @@ std::string NameOfPart(const UncheckedPart& part) {
   return part.object.empty() ? part.source : part.object;
 }
 
+// Returns the reasons for exit status 3. It groups the parts that fail the run by their class and
+// by the setting that fails them.
 std::vector<report::Cause> CausesFor(const std::vector<const UncheckedPart*>& parts) {
   constexpr std::size_t kMostListed = 3;
   std::map<std::pair<std::string, std::string_view>, report::Cause> by_class;

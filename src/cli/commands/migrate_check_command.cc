@@ -25,6 +25,8 @@
 namespace portcullis::cli {
 namespace {
 
+// Returns the table of known differences from Kyverno: the built-in one, or the one in the
+// directory of --table.
 base::Result<differences::Table> TableOf(const MigrateArgs& args) {
   if (args.table.empty()) return differences::Table::BuiltIn();
   std::set<std::filesystem::path> paths;
@@ -53,6 +55,8 @@ doc::Value JudgementDocument(const differences::Judgement& judgement, base::Aren
                                       {"errors", doc::MakeStringList(arena, judgement.errors)}});
 }
 
+// Implements --mismatches. For each JSON line of the file, it prints the known differences that
+// cover that mismatch. Returns kExitFindings if a mismatch is covered by none.
 base::Result<int> JudgeMismatches(const differences::Finder& finder, const std::string& path) {
   PC_ASSIGN(const std::string text, pipeline::ReadText(path));
   int status = kExitClean;

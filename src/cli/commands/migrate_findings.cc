@@ -1,3 +1,6 @@
+// Prints what `migrate plan` and `migrate check` have found about a move from Kyverno to
+// Portcullis, as text or as a JSON or YAML list.
+
 #include "cli/commands/migrate_findings.h"
 
 #include <algorithm>
@@ -13,6 +16,7 @@
 namespace portcullis::cli {
 namespace {
 
+// Returns a note as one line, with the first few objects and a link to the documentation.
 std::string BriefNote(const migrate::Finding& note, const migrate::Findings::Objects& objects) {
   constexpr std::size_t kMostNames = 3;
   const std::size_t named = std::min(objects.first.size(), kMostNames);

@@ -37,6 +37,7 @@
 namespace portcullis::cli {
 namespace {
 
+// What `migrate status` has found out. `obstacles` holds the reasons why `step` is not safe yet.
 struct MigrationVerdict {
   migrate::Installation found;
   migrate::Status status;
@@ -47,7 +48,8 @@ struct MigrationVerdict {
   bool lists_effects = false;
   std::vector<migrate::Effect> effects;
   // `held_objects` and `outdated_crds` are filled only without --before.
-  // The number of generated objects that are on hold, or nullopt if there are no controllers.
+  // The number of generated objects that are on hold, which the controllers leave for the user to
+  // decide on, or nullopt if there are no controllers.
   std::optional<base::Result<std::int64_t>> held_objects;
   std::vector<std::string> outdated_crds;
 };

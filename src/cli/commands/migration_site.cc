@@ -1,3 +1,6 @@
+// Connects `migrate plan` and `migrate status` to the cluster. It reads the installations of
+// Kyverno and Portcullis, and loads the cluster's policies as the Portcullis server would.
+
 #include "cli/commands/migration_site.h"
 
 #include <utility>
@@ -8,6 +11,7 @@
 namespace portcullis::cli {
 namespace {
 
+// Returns the options for loading policies, with the clock fixed at the time of the run.
 world::Options MigrationWorld(const Args& args) {
   world::Options out;
   out.clock = std::make_shared<provider::FixedClock>(RunTime(args));

@@ -1,3 +1,7 @@
+// Checks admission policies and webhook configurations that an API server is to read from disk,
+// from its `staticManifestsDir` (KEP-5793). It reports the mistakes that would keep the API server
+// from starting.
+
 #include "cli/commands/static_manifests.h"
 
 #include <algorithm>
@@ -15,6 +19,7 @@ namespace {
 constexpr std::string_view kStaticSuffix = ".static.k8s.io";
 constexpr std::string_view kStaticVersion = "admissionregistration.k8s.io/v1";
 
+// Reports an error at the field `path` of a static manifest.
 void RefuseStatic(const input::Document& document, const std::string& path, std::string text,
                   DiagnosticSink& sink) {
   base::Error error(base::ErrorCode::kInvalid, std::move(text), path);

@@ -1,3 +1,7 @@
+// Builds the report of `test --gaps`. That flag moves a test's violation to another place, such as
+// an init container, and a gap is a moved violation that the policy admits. Each gap is shown as a
+// request that reproduces it.
+
 #include "cli/commands/test_gaps.h"
 
 #include <algorithm>
@@ -79,6 +83,8 @@ Value PatchOf(const gaps::Gap& gap, base::Arena& arena) {
   return patch("containers", resized.Build(arena));
 }
 
+// Returns the gap's request as YAML. For a subresource, that is the existing object, followed by a
+// comment with the `kubectl patch` command.
 std::string RequestText(const gaps::Gap& gap, base::Arena& arena) {
   doc::Path path = gaps::PodSpecPath(gap.object);
   if (path.empty()) path = {"spec"};

@@ -1,5 +1,6 @@
 // `triggers list` shows the controllers' pending and failed work, and `triggers retry` retries the
-// failed work (docs/controllers.md).
+// failed work (docs/controllers.md). A trigger is an object that sets off a generate or
+// mutate-existing rule.
 
 #include <unistd.h>
 
@@ -56,6 +57,8 @@ bool PrintBacklog(const Args& args, const background::Backlog& backlog) {
   return total(kFailed).second != 0;
 }
 
+// Asks the leader to retry the failed triggers, by writing the current time to an annotation of the
+// Lease at the API path `lease`.
 base::Result<void> RequestRetry(background::ClusterClient& client, const std::string& lease) {
   base::Arena arena;
   const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(

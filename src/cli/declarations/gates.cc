@@ -17,6 +17,7 @@
 namespace portcullis::cli {
 namespace {
 
+// Adds -o with the report formats. `use` says which other kinds of value it accepts.
 void AddReports(Command& command, Parsed& parsed, OutputUse use) {
   AddOutput(command, parsed, {report::FormatNames().begin(), report::FormatNames().end()},
             std::string(". FORMAT=FILE, or a file ending in .json, .sarif, .html, .md, .xml or "

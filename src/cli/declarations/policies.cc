@@ -1,4 +1,5 @@
-// Declares the commands for policy authors.
+// Declares the flags and help of the commands for policy authors, such as `check`, `test` and
+// `diff`.
 
 #include "cli/commands/commands.h"
 #include "cli/declarations/declarations.h"

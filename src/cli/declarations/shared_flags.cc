@@ -1,3 +1,7 @@
+// Declares the flags that several commands share, such as -o, --crd and --kubernetes-version. Key()
+// gives a flag a key in portcullis.yaml, and From() says whether the old side of `diff --since`
+// takes its value from the old Git revision.
+
 #include "cli/declarations/shared_flags.h"
 
 #include <algorithm>

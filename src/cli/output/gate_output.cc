@@ -1,3 +1,6 @@
+// Prints the results of `apply`, `validate` and `scan`: the findings, diagnostics, --fix diffs,
+// post-renderer manifests and the closing lines that explain the exit status.
+
 #include "cli/output/gate_output.h"
 
 #include <algorithm>
@@ -14,6 +17,8 @@
 namespace portcullis::cli {
 namespace {
 
+// Prints one warning with the numbers of objects and inputs that could not be checked. It prints
+// nothing if the run fails for a reason other than its findings.
 void WarnOfUnchecked(const report::Ending& ending) {
   std::vector<std::string> counts;
   if (ending.unchecked_objects != 0)

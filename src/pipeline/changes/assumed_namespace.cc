@@ -1,3 +1,7 @@
+// A manifest without a namespace is evaluated in `default`, but may be deployed anywhere. For
+// --post-renderer, this file evaluates it in other namespaces too, and reports an error if a policy
+// may deny it or mutate it differently there.
+
 #include "pipeline/changes/assumed_namespace.h"
 
 #include <algorithm>
@@ -48,6 +52,8 @@ bool DiffersByNamespace(const Value& assumed, const Value& other,
          json::ToString(other).find(kOtherNamespace) != std::string::npos;
 }
 
+// Collects the namespaces to try, and the policies whose tests of the namespace cannot be tried by
+// name.
 void AssumedNamespaceCheck::FindCandidates() {
   std::set<std::string> names = session_.given_namespaces();
   for (const world::PolicySource& source : session_.policies().all()) {

@@ -1,3 +1,6 @@
+// Limits what image verification may write to a manifest. Kyverno's verify-images annotations are
+// left out, and no image is pinned to its digest if an image check of the object has failed.
+
 #include "pipeline/changes/fix_images.h"
 
 #include <algorithm>

@@ -1,3 +1,7 @@
+// Decides which mutations `apply --fix` writes back to a manifest. It applies the policies until
+// the object stops changing, and leaves out those that are not idempotent. It refuses unsafe
+// results, such as one that the API server would reject.
+
 #include "pipeline/changes/fix_plan.h"
 
 #include <algorithm>
@@ -21,6 +25,7 @@ namespace {
 using engine::ManifestResult;
 using PolicyList = std::vector<const policy::PolicyInfo*>;
 
+// Applies a chosen set of mutating policies to one object, once or until it stops changing.
 class FixPlanner {
  public:
   // `default_namespace` overrides the namespace that is assumed for an object without one.

@@ -1,3 +1,6 @@
+// Finds the API server and its credentials as kubectl does: from --kubeconfig, $KUBECONFIG,
+// ~/.kube/config or the Pod's service account.
+
 #include "pipeline/cluster/kubeconfig.h"
 
 #include <cstddef>

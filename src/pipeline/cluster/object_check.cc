@@ -1,3 +1,7 @@
+// Evaluates an object that is stored in a cluster. `apply --cluster` treats it as an admission
+// request. `scan` validates it as stored and previews mutations separately, so that a mutation that
+// was never applied cannot hide a violation.
+
 #include "pipeline/cluster/object_check.h"
 
 #include <algorithm>
@@ -44,8 +48,8 @@ base::Result<engine::Answer> ObjectCheck::EvaluatePart(engine::Part part,
   return answer;
 }
 
-// Masks secret values in a validation result. The output can apply only one mask, and uses the mask
-// of the mutations.
+// Masks secret values in a validation result. This is done here because the output can apply only
+// one mask, which is that of the mutations.
 void ObjectCheck::MaskRow(policy::ResultRow& row) {
   if (options_.show_secrets || validator_.secrets().empty()) return;
   const auto mask = [this](std::string_view& text) {

@@ -1,3 +1,7 @@
+// Builds the Pod or Job that a Kubernetes controller would create from a workload's template, with
+// the labels, owner references and other fields that the controller adds. Policies can then be
+// tried on the next Pod of a Deployment, StatefulSet, CronJob or other workload.
+
 #include "pipeline/cluster/workloads.h"
 
 #include <algorithm>
@@ -37,6 +41,7 @@ Value ControllerReference(const Value& object) {
   return {};
 }
 
+// Returns true unless the workload is scaled to zero, suspended, finished or being deleted.
 bool IsRunningWorkload(const Value& workload) {
   const Value spec = MapAt(workload, "spec");
   const Value status = MapAt(workload, "status");
@@ -52,6 +57,7 @@ bool IsRunningWorkload(const Value& workload) {
          std::ranges::none_of(doc::Items(status, "conditions"), ends_job);
 }
 
+// Returns the `userInfo` of a request from the ServiceAccount `account` in kube-system.
 Value ControllerUser(std::string_view account, base::Arena& arena) {
   const Value groups[] = {Value::String("system:serviceaccounts"),
                           Value::String("system:serviceaccounts:kube-system"),
