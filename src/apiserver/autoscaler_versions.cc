@@ -1,3 +1,6 @@
+// Converts HorizontalPodAutoscalers between autoscaling/v1 and v2, as the API server does. In v1,
+// `behavior` and the metrics other than CPU utilization are kept as JSON in annotations.
+
 #include "apiserver/autoscaler_versions.h"
 
 #include <cctype>
@@ -44,6 +47,7 @@ constexpr MetricField kMetricFields[] = {
     {"external", "/targetValue", "/target/value", "Value"},
 };
 
+// Converts one item of `spec.metrics` from the v1 form to v2, or back if `to_v2` is false.
 Value ConvertedMetric(const Value& metric, bool to_v2, base::Arena& arena) {
   Value out =
       doc::WithEntry(arena, Value::EmptyMap(), "type", Value::String(metric.StringAt("type")));
@@ -74,6 +78,7 @@ const Value* CpuUtilization(const Value& metric) {
   return doc::LookupKeys(*resource, {"target", "averageUtilization"});
 }
 
+// Returns the v2 metric that stands for v1's `targetCPUUtilizationPercentage`.
 Value CpuMetric(const Value& utilization, base::Arena& arena) {
   const Value v1 = *json::Parse(R"({"type":"Resource","resource":{"name":"cpu"}})", arena);
   return ConvertedMetric(

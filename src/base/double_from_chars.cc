@@ -1,3 +1,5 @@
+// Parses floating-point numbers with Abseil, for standard libraries whose std::from_chars cannot.
+
 #include "base/double_from_chars.h"
 
 #include <string_view>

@@ -1,3 +1,5 @@
+// The Linux versions of the system calls that differ between Linux and macOS (platform.h).
+
 #include "base/platform.h"
 
 #ifdef __linux__

@@ -1,3 +1,6 @@
+// Remembers which files a CLI command has read, so that it does not overwrite one of its inputs
+// with its output.
+
 #include "base/read_files.h"
 
 #include <sys/stat.h>

@@ -1,3 +1,5 @@
+// Joins the pieces of a message, and cuts the result so that quoted user data cannot make it huge.
+
 #include "base/shorten.h"
 
 namespace portcullis::base {

@@ -1,3 +1,5 @@
+// Reads files of up to 1 MiB, such as mounted tokens and certificates, and tells when they change.
+
 #include "base/small_file.h"
 
 #include <sys/stat.h>

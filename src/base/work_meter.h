@@ -47,7 +47,7 @@ class WorkMeter {
     return counted_ < batch_ || Report();
   }
 
-  // The arena memory that the current policy has used and given back. See CountFreed.
+  // The bytes of arena memory that the current policy has used and then freed. See CountFreed.
   std::uint64_t freed_bytes = 0;
 
   static inline thread_local WorkMeter* current = nullptr;

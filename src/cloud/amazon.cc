@@ -1,3 +1,6 @@
+// Uses the AWS identity of Portcullis (static keys, an IAM role for its service account, or EKS Pod
+// Identity) to get logins for ECR and public keys from AWS KMS.
+
 #include "cloud/amazon.h"
 
 #include <map>

@@ -1,3 +1,6 @@
+// Uses the Azure identity of Portcullis (workload identity or a client secret) to get logins for
+// Azure Container Registry and public keys from Key Vault.
+
 #include "cloud/azure.h"
 
 #include <algorithm>

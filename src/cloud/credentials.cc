@@ -1,3 +1,5 @@
+// Gets a login for an image registry from the named provider: Amazon, Google, Azure or GitHub.
+
 #include "cloud/credentials.h"
 
 #include "cloud/amazon.h"

@@ -1,3 +1,6 @@
+// Tests how registry logins are obtained from cloud providers, that look-alike hosts get none, and
+// that errors reveal no secrets.
+
 #include "cloud/credentials.h"
 
 #include <gtest/gtest.h>

@@ -1,3 +1,6 @@
+// Helpers that all cloud providers share to exchange a workload identity for a registry login or a
+// KMS key. They read token files, send requests, and keep secrets out of error messages.
+
 #include "cloud/exchange.h"
 
 #include <algorithm>

@@ -45,6 +45,8 @@ struct AccessToken {
   }
 };
 
+// Gives the code for a cloud provider access to environment variables, token files and HTTP, while
+// it gets one login or key.
 class Exchange {
  public:
   explicit Exchange(const Environment& environment) : environment_(environment) {}

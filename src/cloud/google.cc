@@ -1,3 +1,6 @@
+// Uses the token from Google's metadata server (Workload Identity on GKE) to get logins for
+// Google's registries and public keys from Cloud KMS.
+
 #include "cloud/google.h"
 
 #include <string>

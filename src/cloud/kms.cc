@@ -1,3 +1,6 @@
+// Fetches the public key for verifying signatures from the key management service (KMS) that an
+// address names: AWS KMS, Google Cloud KMS, Azure Key Vault or HashiCorp Vault.
+
 #include "cloud/kms.h"
 
 #include "cloud/amazon.h"

@@ -1,3 +1,6 @@
+// Handles a bug in which a doc::Value is read as a type (tag) that it does not have. A debug build
+// aborts. A release build counts the read and returns an empty value instead of crashing.
+
 #include "doc/wrong_tag.h"
 
 #include <array>

@@ -1,3 +1,6 @@
+// Compiles a policy within limits on its size, memory and regular expressions, so that one policy
+// cannot stall or exhaust the server. Namespaced policies, which tenants write, get lower limits.
+
 #include "engine/load_limits.h"
 
 #include <optional>
@@ -12,6 +15,7 @@
 namespace portcullis::engine {
 namespace {
 
+// Counts the values in a policy's `spec`, and the bytes of its strings and keys.
 struct SpecSize {
   void Add(const doc::Value& value) {
     ++values;
@@ -30,8 +34,8 @@ struct SpecSize {
   std::size_t bytes = 0;
 };
 
-// Bounds the memory for one `spec`, and the work of checking its types and parsing its regular
-// expressions.
+// While it exists, this meter limits the memory for compiling one `spec`, and the work of checking
+// its types and parsing its regular expressions.
 class CompileMeter final : private base::WorkMeter {
  public:
   CompileMeter() : outer_(current) { current = this; }
@@ -48,7 +52,8 @@ class CompileMeter final : private base::WorkMeter {
     return !has_refused();
   }
 
-  // The limits on the size of a `spec` already bound the many small steps of its checks.
+  // Never refuses small steps of work, because the limits on the size of a `spec` already bound
+  // their number.
   bool AllowsMore(std::uint64_t /*units*/) override { return true; }
 
   bool AllowsCompiling(std::size_t bytes) override {
@@ -61,6 +66,7 @@ class CompileMeter final : private base::WorkMeter {
   std::uint64_t used_ = 0;
 };
 
+// The most RE2 instructions that all regular expressions of one document may compile to.
 struct RegexLimit {
   int instructions;
   const char* in_words;

@@ -1,3 +1,6 @@
+// Adjusts a simulated request and its results, so that a report predicts what the background
+// controllers would do to the stored object.
+
 #include "engine/preview.h"
 
 #include <span>

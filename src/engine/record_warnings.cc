@@ -1,4 +1,5 @@
-// Implements RecordWarnings, which evaluate.h declares.
+// Chooses which admission warnings a client gets: it drops empty, unprintable and repeated ones,
+// and cuts the rest if their total is too long. evaluate.h declares RecordWarnings.
 
 #include <algorithm>
 

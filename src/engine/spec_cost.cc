@@ -1,3 +1,6 @@
+// Estimates the memory that compiling a Kyverno policy or exception would take, by walking its
+// `spec`. An oversized policy can then be rejected before it is compiled.
+
 #include "engine/spec_cost.h"
 
 #include <algorithm>
@@ -77,6 +80,7 @@ std::string_view AutogenKindsOf(const doc::Value& policy) {
   return doc::MapAt(policy, {"metadata", "annotations"}).StringAt(autogen::kControllersAnnotation);
 }
 
+// Visits the values in a `spec`, and charges their estimated memory to base::MayCompile.
 class SpecWalk {
  public:
   explicit SpecWalk(const doc::Value& policy)

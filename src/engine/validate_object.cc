@@ -1,3 +1,5 @@
+// Runs the API server's own validation on the object of a simulated CREATE or UPDATE request.
+
 #include "engine/validate_object.h"
 
 #include "apiserver/complete.h"
@@ -29,6 +31,7 @@ validation::Result ValidateAdmissionObject(const doc::Value& object, base::Arena
   return {validation::RulesApplied::kFull, {context.errors.data(), context.errors.size()}};
 }
 
+// Validates the request's object, which must already have its defaults.
 validation::Result ValidateCompleted(const match::AdmissionRequest& request,
                                      const schema::TypeTable& types, base::Arena& arena) {
   if (request.kind.group == "admissionregistration.k8s.io") {

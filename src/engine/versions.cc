@@ -1,3 +1,6 @@
+// Implements `matchPolicy: Equivalent`. If a policy names another API version of the requested
+// resource, it chooses that version and converts the request's objects to it.
+
 #include "engine/versions.h"
 
 #include <algorithm>
@@ -43,6 +46,8 @@ bool MayNameAnotherVersion(const policy::IndexEntry& entry,
   return std::ranges::any_of(entry.rules, by_resource) || std::ranges::any_of(entry.kinds, by_kind);
 }
 
+// Returns the kind that the request's object has in `version`. A subresource can have its own kind,
+// such as Scale.
 match::GroupVersionKind BodyKind(const match::AdmissionRequest& request,
                                  const schema::Kind& version) {
   const schema::Subresource* part =

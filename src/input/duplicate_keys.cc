@@ -1,3 +1,6 @@
+// Explains errors about repeated keys in a YAML manifest, and reads such a manifest as kubectl
+// does.
+
 #include "input/duplicate_keys.h"
 
 #include <optional>

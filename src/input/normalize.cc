@@ -1,3 +1,6 @@
+// Applies the changes that kubectl, Kustomize and Helm make to a manifest before the API server
+// receives it, so that policies see the same object as in a cluster.
+
 #include "input/normalize.h"
 
 #include <cmath>
@@ -14,6 +17,8 @@ namespace {
 
 using doc::Value;
 
+// Returns a floating-point number such as 2.0 as an integer, or nullopt if it is not a whole number
+// within range.
 std::optional<Value> WholeNumber(const Value& value, const ValuePosition& /*position*/) {
   constexpr double kLargest = 9e18;
   if (value.tag() != doc::Tag::kDouble) return std::nullopt;
@@ -22,6 +27,9 @@ std::optional<Value> WholeNumber(const Value& value, const ValuePosition& /*posi
   return Value::Int(static_cast<std::int64_t>(number));
 }
 
+// Returns the string that Kustomize makes of a scalar, or nullopt if it stays as it is. That
+// applies to words such as `yes` and `off`, and to booleans and numbers in the object's
+// annotations.
 std::optional<Value> KustomizeScalar(const Document& document, const Value& value,
                                      const ValuePosition& position) {
   if (!value.is_bool() && !(value.is_number() && position.depth == 3)) return std::nullopt;

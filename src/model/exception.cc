@@ -1,3 +1,6 @@
+// Decodes a Kyverno PolicyException: which policies it names, when it expires, and which containers
+// it is for. A "classic" reference is one to a kyverno.io ClusterPolicy or Policy.
+
 #include "model/exception.h"
 
 #include <algorithm>

@@ -1,3 +1,6 @@
+// Decodes a Kyverno ClusterPolicy or Policy into plain structs, and decides as Kyverno does which
+// fields count as set. A "loop" is an entry of `foreach`.
+
 #include "model/policy.h"
 
 #include <algorithm>
@@ -60,6 +63,7 @@ Field LoopsOf(const Field& owner, bool is_loop) {
   return is_loop && out.items().empty() ? Field() : std::move(out);
 }
 
+// Returns a Check, Change or Generation that has only the value and path of `place`.
 template <typename Part>
 Part PartAt(const Field& place) {
   Part out;
@@ -151,6 +155,8 @@ RuleType TypeOf(const Rule& rule, bool has_targets) {
   return has_targets ? RuleType::kMutateExisting : RuleType::kMutate;
 }
 
+// Returns the empty field, such as `targets: []`, that leaves the rule nothing to do. The result is
+// unset if there is none.
 Field SwitchedOffBy(const Rule& rule) {
   // An empty `any` list of preconditions is never satisfied, so it also turns the rule off.
   for (const Field& one :

@@ -113,7 +113,8 @@ struct Rule {
   doc::Value written;
   std::string_view name;
   RuleType type = RuleType::kValidate;
-  // Set even if it is empty, because a rule with `preconditions` tolerates no existing violation.
+  // The rule's `preconditions`. They count as set even if they are empty, because a rule that has
+  // them tolerates no existing violation.
   Field preconditions;
   Check validate;
   Change mutate;

@@ -1,3 +1,7 @@
+// Sends HTTP requests to an image registry and authenticates them. Like the kubelet, it tries one
+// login after another. It also tells a refusal from an outage, which `failurePolicy: Ignore` may
+// admit. A "task" is one operation, such as resolving a tag or verifying a signature.
+
 #include "registry/access.h"
 
 #include <algorithm>
@@ -37,6 +41,7 @@ std::string PullScope(const std::string& repository) {
   return "repository:" + repository + ":pull";
 }
 
+// Returns true for a 4xx status that a retry would not change.
 bool IsDefinite(int status) { return status / 100 == 4 && !net::IsWorthRepeating(status); }
 
 base::Error StatusError(const std::string& request, const net::HttpResponse& response) {
@@ -146,8 +151,9 @@ base::Error Access::MostInformativeError(std::vector<FailedAttempt> failures) {
   return out;
 }
 
-// Only a refusal counts. A missing image or signature is a definite answer. A timeout does not
-// count either, because a Pod's login may have used up the time that a cloud provider needed.
+// Only a refusal shows that another login is needed. A missing image or signature is a definite
+// answer. A timeout does not count either, because a Pod's login may have used up the time that a
+// cloud provider needed.
 bool Access::NeedsOtherLogin(const FailedAttempt& failure) {
   return failure.error.code == base::ErrorCode::kForbidden;
 }

@@ -1,3 +1,6 @@
+// Collects registry logins from the environment (Docker and Podman configuration, credential
+// helpers and cloud providers), and downloads public keys from a key management service (KMS).
+
 #include "registry/client.h"
 
 #include <chrono>
@@ -42,6 +45,8 @@ base::Result<LoginIssuer::Issued> RunHelper(const std::string& program, const st
       std::chrono::minutes(1));
 }
 
+// Returns a signature::Fetch callback that sends its requests through `http`, with retries. `guard`
+// restricts the hosts that it may contact.
 signature::Fetch FetcherOver(net::GuardedClient& http, net::Guard guard, net::TaskBudget& budget,
                              net::IsThrottled is_throttled) {
   return [&http, rules = std::move(guard), &budget, is_throttled](

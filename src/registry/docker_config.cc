@@ -1,3 +1,6 @@
+// Finds the registry logins for an image in a Docker config.json or an image pull Secret, and
+// matches registry names as the kubelet does.
+
 #include "registry/docker_config.h"
 
 #include <algorithm>
@@ -14,6 +17,8 @@
 namespace portcullis::registry {
 namespace {
 
+// Returns true if a key of `auths` or `credHelpers`, such as `*.example.com/team`, covers the
+// image.
 bool ConfigKeyMatches(std::string_view key, const ImageName& image) {
   if (const std::size_t scheme = key.find("://"); scheme != key.npos) key.remove_prefix(scheme + 3);
   const std::size_t slash = std::min(key.find('/'), key.size());

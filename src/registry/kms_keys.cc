@@ -1,3 +1,6 @@
+// Caches and refreshes the public keys from key management services (KMS) that --allow-kms lists.
+// During an outage a key stays usable for up to an hour, but a refusal drops it at once.
+
 #include "registry/kms_keys.h"
 
 #include <memory>

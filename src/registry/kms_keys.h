@@ -68,7 +68,8 @@ class KmsKeys {
     std::optional<cloud::KmsKey> key = {};
     // The key that the last fetch returned, if its state could not be read (see `state_error`).
     std::optional<cloud::KmsKey> unconfirmed = {};
-    // Why the key is unusable, outages aside. Only a successful fetch clears this message.
+    // Why the key is unusable, for a reason other than an outage. Only a successful fetch clears
+    // this message.
     std::string refusal = {};
     std::string outage = {};   // why the last fetch got no answer
     Time fetched = {};         // when the fetch of `key` began

@@ -1,3 +1,6 @@
+// Tests the cache of public keys from a key management service (KMS): refreshes, outages and
+// disabled keys.
+
 #include "registry/kms_keys.h"
 
 #include <gtest/gtest.h>

@@ -48,6 +48,8 @@ class Logins {
   bool is_only_anonymous() const { return all_.logins.size() == 1 && all_.unusable.empty(); }
 
  private:
+  // Appends the logins that follow those from Secrets: the Docker configuration, cloud providers
+  // and anonymous access. Later calls do nothing.
   void LoadRest();
   base::Result<Login> Ask(const LoginIssuer& issuer);
   std::string KeyOf(const LoginIssuer& issuer) const { return issuer.name + " " + image_.host; }

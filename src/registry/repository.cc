@@ -1,3 +1,6 @@
+// Reads manifests, blobs and referrers (artifacts attached to an image, such as signatures) from
+// one repository of an image registry. Content fetched by digest is checked against that digest.
+
 #include "registry/repository.h"
 
 #include <algorithm>

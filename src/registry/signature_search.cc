@@ -1,3 +1,7 @@
+// Finds an image's cosign or Notary signatures and attestations in a registry, and verifies them. A
+// "storage" is one of the three places that can hold them: the OCI referrers API, its fallback tag,
+// and cosign's tag. A "candidate" is a referrer or layer that may hold one.
+
 #include "registry/signature_search.h"
 
 #include <algorithm>
@@ -67,11 +71,15 @@ std::size_t DeclaredSize(const doc::Value& descriptor) {
              : 0;
 }
 
+// Turns a digest into the tag form that signatures are stored under: `sha256:HEX` becomes
+// `sha256-HEX`.
 std::string TagOf(std::string digest) {
   std::ranges::replace(digest, ':', '-');
   return digest;
 }
 
+// Runs one search with one registry login. "Documents" are the contents of verified attestations,
+// and "unread" refers to a storage or candidate that could not be read.
 class Searcher {
  public:
   Searcher(const Search& search, Repository& repository, Client& client)
@@ -198,6 +206,7 @@ class Searcher {
     if (kept_bytes_ > before) NoteUnread(repository_.budget().Charge(kept_bytes_ - before));
   }
 
+  // Records why a candidate failed verification. An outage counts as a failure to read it instead.
   void NoteRejected(base::Error error) {
     if (error.code == base::ErrorCode::kIo) return NoteUnread(std::move(error));
     ++judged_;

@@ -5,12 +5,12 @@
 //
 // One valid signature is enough, whatever else is there.
 //
-// Attestations are searched in three storages, in this order: the referrers API, the referrers
-// fallback tag, and cosign's tag. They are taken from the first storage that has a verified
-// attestation of the requested type. Policies judge attestations by their content, so all of them
-// must be readable, in earlier storages too: an unread attestation might fail a condition.
-// Attestations that declare another type are not read. If only the newest attestation is wanted and
-// it has a signed time, later storages are searched too.
+// Attestations are searched in three places ("storages"), in this order: the referrers API, the
+// referrers fallback tag, and cosign's tag. They are taken from the first storage that has a
+// verified attestation of the requested type. Policies judge attestations by their content, so all
+// of them must be readable, in earlier storages too: one that could not be read might fail a
+// condition. Attestations that declare another type are not read. If only the newest attestation is
+// wanted and it has a signed time, later storages are searched too.
 
 #include <cstdint>
 #include <string>

@@ -1,3 +1,7 @@
+// Finds and caches the Sigstore trusted root, which lists the CAs and logs to trust when verifying
+// a signature. It comes from the policy, from --trusted-root, or from a mirror that uses TUF (The
+// Update Framework).
+
 #include "registry/trusted_roots.h"
 
 #include <chrono>
@@ -37,6 +41,7 @@ bool IsUrl(std::string_view path) {
 
 }  // namespace
 
+// What is known about one TUF mirror: its verified metadata, its trusted root, and when to refresh.
 struct TrustedRoots::Mirror {
   std::string url;
   // The URL from which the initial TUF root is downloaded while `state` has no root.

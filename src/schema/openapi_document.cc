@@ -1,3 +1,6 @@
+// Reads the schemas in an API server's OpenAPI v3 document. It keeps only what a mutation needs to
+// merge a patch into an object, such as list types and merge keys.
+
 #include "schema/openapi_document.h"
 
 #include <algorithm>
@@ -176,6 +179,7 @@ class OpenApiReader {
     node.field_data = Stored(fields, node.field_count);
   }
 
+  // Copies the items into the arena, and sets `count` to their number.
   template <typename Item, typename Count>
   const Item* Stored(const std::vector<Item>& items, Count& count) {
     if (items.size() > std::numeric_limits<Count>::max())

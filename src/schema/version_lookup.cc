@@ -1,3 +1,6 @@
+// Answers questions about the Kubernetes version that Portcullis targets: which APIs it serves or
+// deprecates, and which feature gates are on. version_table.h declares these functions.
+
 #include <algorithm>
 #include <vector>
 

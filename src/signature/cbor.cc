@@ -1,3 +1,5 @@
+// A small parser for CBOR (RFC 8949), the binary format of Notary's COSE signature envelopes.
+
 #include "signature/cbor.h"
 
 #include "base/text.h"
@@ -32,6 +34,8 @@ bool ReadCborHead(std::string_view& input, Cbor& item) {
   return true;
 }
 
+// Reads one item with its children. `levels` is the nesting still allowed, and `budget` is the
+// number of items still allowed.
 bool ReadCborItem(std::string_view& input, int levels, int& budget, Cbor& item) {
   using enum Cbor::Type;
   if (levels == 0 || budget-- == 0 || !ReadCborHead(input, item)) return false;

@@ -64,6 +64,7 @@ base::Result<Certificates> VerifyChain(const Certificate& leaf, Certificates unt
 Owned<STACK_OF(X509)> StackOf(const Certificates& certificates);
 // Returns an OpenSSL store that trusts only `anchors`, and validates chains at `time`.
 Owned<X509_STORE> StoreOf(const Certificates& anchors, std::int64_t time);
+// Returns the certificates of an OpenSSL stack, each with its own reference.
 Certificates Share(const STACK_OF(X509) * stack);
 
 }  // namespace portcullis::signature

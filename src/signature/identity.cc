@@ -1,3 +1,6 @@
+// Checks who made a keyless signature. It matches the subject, OIDC issuer and extensions in the
+// certificate from Fulcio (Sigstore's CA) against those that the policy requires.
+
 #include "signature/identity.h"
 
 #include "base/text.h"

@@ -1,3 +1,6 @@
+// Converts an RSA or elliptic curve public key from a JSON Web Key, as Azure Key Vault returns it,
+// to PEM.
+
 #include "signature/jwk.h"
 
 #include <openssl/core_names.h>

@@ -21,7 +21,7 @@ template <typename T>
 using Owned = std::unique_ptr<T, void (*)(T*)>;
 
 // Clears the thread's OpenSSL error queue at the end of a scope. Every entry point of this library
-// holds a guard, because leftover errors would fail the thread's TLS connections.
+// creates one, because leftover errors would fail the thread's TLS connections.
 struct ErrorQueueGuard {
   ~ErrorQueueGuard() { ERR_clear_error(); }
 };

@@ -1,3 +1,7 @@
+// Reads a signature and its evidence (certificates, transparency log entries and timestamps) from a
+// cosign layer or a Sigstore bundle, without verifying anything. DSSE is the signed envelope around
+// an attestation, and Rekor is Sigstore's transparency log.
+
 #include "signature/material.h"
 
 #include "signature/decode.h"
@@ -5,6 +9,8 @@
 namespace portcullis::signature {
 namespace {
 
+// Returns the list at `path`, which may be absent. Fails if it is not a list or has more than
+// kMostItems items.
 base::Result<std::span<const doc::Value>> BoundedItems(const doc::Value& owner,
                                                        const std::string& path) {
   const doc::Value list = At(owner, path);
@@ -31,6 +37,7 @@ base::Result<void> ReadDsse(const doc::Value& envelope, Material& material) {
   return {};
 }
 
+// Reads the certificate, chain, log entry and timestamp that come with a cosign layer.
 base::Result<void> ReadLayerEvidence(const CosignLayer& layer, Material& material) {
   base::Arena arena;
   if (!layer.certificate.empty()) {

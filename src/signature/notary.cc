@@ -1,3 +1,6 @@
+// Verifies a Notary Project signature of an image: the signature itself, the manifest that it
+// covers, its certificate chain, its timestamp, and revocation.
+
 #include "signature/notary.h"
 
 #include <algorithm>

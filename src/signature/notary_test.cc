@@ -1,3 +1,6 @@
+// Tests the verification of Notary Project signatures, with envelopes, certificates and revocation
+// responses that the tests generate.
+
 #include "signature/notary.h"
 
 #include <gtest/gtest.h>
@@ -41,6 +44,7 @@ struct Notary : testing::TestWithParam<bool> {
     extensions.emplace("keyUsage", "critical,digitalSignature");
     return Issue("leaf", &ca, extensions, kDay, NewKey(kind));
   }
+  // Returns the bytes of one part of the envelope, corrupted if `damage` names that part.
   std::string Part(std::string_view name, const std::string& bytes) {
     return name == damage ? Damaged(bytes, random) : bytes;
   }

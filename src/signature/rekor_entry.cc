@@ -1,4 +1,5 @@
-// Compares the body of a Rekor entry with a signature, and searches Rekor for a signature's entry.
+// Compares an entry of Rekor, Sigstore's transparency log, with a signature, and searches Rekor for
+// a signature's entry.
 
 #include "go/encoding.h"
 #include "json/json.h"
@@ -34,6 +35,7 @@ constexpr EntryLayout kEntryLayouts[] = {
      "verifier"},
 };
 
+// Returns true if the hash in a log entry's `field` is that of the signed content.
 bool RecordsContent(const doc::Value& field, Hashed hashed, const Material& material) {
   const EVP_MD* hash = HashNamed(TextAt(field, "algorithm"));
   if (hash == nullptr) return false;
@@ -73,6 +75,8 @@ bool RecordsSigner(const doc::Value& field, const Signing& signing) {
   return key.ok() && EVP_PKEY_eq(key->get(), signing.key) == 1;
 }
 
+// Returns the entries, as comma-separated JSON, under which Rekor may have logged the signature. A
+// search sends them as its query.
 std::string ProposedEntries(const Material& material, const Signing& signing) {
   const std::string signer = go::Base64Encode(WritePem(
       material.certificate ? PemBlock{"CERTIFICATE", ToDer(material.certificate.get(), i2d_X509)}

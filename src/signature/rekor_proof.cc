@@ -1,5 +1,5 @@
-// Verifies that a log contains an entry, using signed entry timestamps, Merkle proofs and
-// checkpoints.
+// Verifies that Rekor, Sigstore's transparency log, contains an entry, using signed entry
+// timestamps, Merkle proofs and checkpoints.
 
 #include <algorithm>
 

@@ -1,3 +1,7 @@
+// Decides whether a cosign signature was made by an attestor, the signer that a policy trusts. It
+// checks the signature, its timestamps and transparency log (Rekor) entries, the certificate chain
+// and the signer's identity.
+
 #include "signature/signer.h"
 
 #include <algorithm>
@@ -58,6 +62,8 @@ class SignerCheck {
     return CheckChain();
   }
 
+  // Returns one list of trusted CAs, logs or timestamp authorities: the attestor's own if it has
+  // any, and otherwise that of the trusted root, which is loaded on first use.
   template <typename T>
   base::Result<std::span<const T>> Trusted(std::vector<T> TrustedRoot::* part) {
     if (!(attestor_.given.*part).empty()) return std::span<const T>(attestor_.given.*part);

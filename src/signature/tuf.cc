@@ -1,4 +1,5 @@
-// Implements the client workflow in section 5 of the TUF specification.
+// Downloads Sigstore's trusted root from a mirror and verifies it, following the client workflow in
+// section 5 of the specification of The Update Framework (TUF).
 
 #include "signature/tuf.h"
 
@@ -102,6 +103,7 @@ class TufUpdate {
     return std::move(response->body);
   }
 
+  // Parses the metadata of `role`, and checks its signatures against the current root.
   base::Result<TufMetadata> Authentic(std::string_view text, const std::string& role) {
     PC_ASSIGN(TufMetadata metadata, ParseTufMetadata(text, role, arena_));
     PC_TRY(CheckThreshold(metadata, root_));

@@ -1,3 +1,7 @@
+// Finds the field of a Kubernetes object that decided the result of a CEL expression, such as
+// `spec.containers[1].image`, so that a violation can point to it. It walks the compiled expression
+// and evaluates parts of it again. To "blame" a field is to report it as the cause.
+
 #include "cel/eval/field_tracer.h"
 
 #include <algorithm>
@@ -103,6 +107,7 @@ class FieldTracer {
     return std::span(plan_.children).subspan(node.first, node.count);
   }
   Value ValueOf(NodeId id) { return WithoutOptional(evaluator_.Eval(id)); }
+  // Returns true if the node evaluates to the boolean `truth`.
   bool Is(NodeId id, bool truth) {
     const Value value = evaluator_.Eval(id);
     return value.is_bool() && value.as_bool() == truth;
@@ -199,8 +204,8 @@ class FieldTracer {
     for (const NodeId term : Operands(node)) {
       if (Is(term, node.op == Op::kOr)) return FieldOf(term);
     }
-    // No single term decided the result. On a tie, prefer the last term, because guards usually
-    // come first and the requirement last.
+    // No single term decided the result. On a tie, prefer the last term, because preconditions such
+    // as has() usually come first and the requirement last.
     std::vector<doc::Path> fields;
     doc::Path best;
     for (const NodeId term : Operands(node))

@@ -1,3 +1,6 @@
+// Tests that the policy loaders report when a rule reads the requester, the old object, the time or
+// random values, and that words in literal text do not count.
+
 #include <gtest/gtest.h>
 
 #include <string>

@@ -1,3 +1,7 @@
+// Summarizes a CEL policy (policies.kyverno.io) for the background controllers: whether it is
+// scanned, its schedule, and when it generates objects or mutates existing ones. A "trigger" is a
+// matched object that makes the policy run.
+
 #include "policy/kyverno/cel/facts.h"
 
 #include "doc/accessors.h"
@@ -7,6 +11,7 @@
 namespace portcullis::policy::kyverno {
 namespace {
 
+// Records whether the policy's `matchConstraints` match CREATE and DELETE requests.
 void ReadTriggerOperations(const doc::Value& constraints, FollowUpRule& out) {
   unsigned operations = 0;
   for (const doc::Value& rule : doc::Items(constraints, "resourceRules"))

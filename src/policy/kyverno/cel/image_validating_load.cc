@@ -149,6 +149,7 @@ void LoadAttestations(const doc::Value& spec, ImageValidatingPolicy& policy, Fie
   }
 }
 
+// Reads `validationConfigurations` and the registry credentials.
 void LoadSwitches(const doc::Value& spec, ImageValidatingPolicy& policy) {
   const doc::Value switches = doc::MapAt(spec, "validationConfigurations");
   policy.mutate_digest = BoolAt(switches, "mutateDigest", true);

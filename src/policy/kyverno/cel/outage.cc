@@ -1,3 +1,7 @@
+// Keeps a registry outage from hiding other violations of a ValidatingPolicy that has
+// `failurePolicy: Ignore`. After an error, it evaluates the policy again with the unavailable
+// images replaced by another image of the object.
+
 #include "policy/kyverno/cel/outage.h"
 
 #include <cstddef>

@@ -1,3 +1,6 @@
+// Finds what Portcullis refuses in a CEL policy that compiles: mutation in JSON mode, and a
+// namespaced policy's use of the global context or of another namespace's Secrets.
+
 #include "policy/kyverno/cel/unsupported.h"
 
 #include <string>

@@ -1,3 +1,6 @@
+// Evaluates a ValidatingPolicy that has PolicyExceptions for individual containers, so that the
+// policy still checks the Pod's other containers.
+
 #include "policy/kyverno/cel/validating_exceptions.h"
 
 #include <algorithm>

@@ -1,3 +1,7 @@
+// Summarizes a kyverno.io policy for the background controllers: the types of its rules, which
+// parts of a request they read, and when its generate and mutate-existing rules run. In the code, a
+// "hole" is a `{{ }}` variable and a "query" is a JMESPath expression.
+
 #include "policy/kyverno/classic/facts.h"
 
 #include <algorithm>
@@ -129,6 +133,8 @@ RuleType TypeOfRule(const model::Rule& rule) {
   return RuleType::kValidate;
 }
 
+// Records how a `generate` block produces its objects: whether it clones them, keeps them
+// synchronized, and leaves them behind when the policy is deleted.
 void ReadDownstreams(const model::Generation& generate, FollowUpRule& out) {
   out.synchronizes = doc::BoolAt(generate.value, "synchronize");
   out.orphans = doc::BoolAt(generate.value, "orphanDownstreamOnPolicyDelete");
@@ -139,6 +145,7 @@ void ReadDownstreams(const model::Generation& generate, FollowUpRule& out) {
   out.has_one_target = !generate.has_loops && !out.clones_list;
 }
 
+// Describes a generate or mutate-existing rule, which runs in the background after a request.
 FollowUp FollowUpOf(const Value& spec, const model::Rule& decoded, base::Arena& arena) {
   using match::Operation;
   const Value& rule = decoded.written;

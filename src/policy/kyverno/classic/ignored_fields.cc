@@ -1,3 +1,6 @@
+// Warns about fields of a ClusterPolicy or Policy that have no effect, such as misspelt ones, in
+// its image extractors, nested attestors and JSON Patches.
+
 #include "policy/kyverno/classic/ignored_fields.h"
 
 #include <span>
@@ -47,6 +50,8 @@ class IgnoredFieldFinder {
   base::ErrorList Take() { return std::move(found_); }
 
  private:
+  // Adds a warning for each member of `value` that `field` does not know or does not allow in that
+  // form.
   void Compare(const doc::Value& value, const doc::Field& field, const std::string& path) {
     const doc::FieldFindings findings = doc::CheckMembers(value, field, path);
     found_.insert(found_.end(), findings.errors.begin(), findings.errors.end());

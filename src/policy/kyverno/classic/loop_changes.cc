@@ -1,3 +1,6 @@
+// Measures and copies the result so far of a mutating `foreach` (an object, or JSON Patch
+// operations), so that the memory of the finished elements can be freed.
+
 #include "policy/kyverno/classic/loop_changes.h"
 
 #include <algorithm>

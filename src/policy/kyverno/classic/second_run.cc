@@ -1,3 +1,6 @@
+// Runs Kyverno mutate rules again after a later mutation may have changed the object, much as the
+// API server reinvokes a webhook. The change of a rule that is not idempotent is discarded.
+
 #include "policy/kyverno/classic/second_run.h"
 
 #include <vector>
@@ -8,6 +11,8 @@
 namespace portcullis::policy::kyverno::classic {
 namespace {
 
+// Applies the policy's mutate rules again. If a rule changes the object, it is applied once more,
+// and both changes are undone if that changes the object too.
 void ApplyRepeatableRules(const Policy& policy, Context& variables, RequestContext& context,
                           Verdict& verdict) {
   for (const auto& rule : policy.rules) {

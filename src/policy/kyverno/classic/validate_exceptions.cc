@@ -1,3 +1,6 @@
+// Evaluates a Kyverno `validate` rule several times if its PolicyExceptions require that: without
+// the containers that they exempt, or without the exceptions, to see whether they were needed.
+
 #include "policy/kyverno/classic/validate_exceptions.h"
 
 #include <algorithm>
@@ -12,6 +15,8 @@
 namespace portcullis::policy::kyverno::classic {
 namespace {
 
+// Returns true if the policy's exceptions count as used only where the object would fail without
+// them.
 bool HasWeighedExceptions(const Policy& policy) {
   return !policy.exceptions.empty() && policy.exceptions.front()->scope.is_weighed;
 }
@@ -74,6 +79,8 @@ class RepeatedValidation {
     return answers.front().result;
   }
 
+  // Returns the rule's container exceptions that apply to the request, and records why others do
+  // not.
   ExceptionScopes Granted(RequestContext& request) {
     Context variables(request);
     const Subject subject = SubjectOf(request, variables.requester());
@@ -94,6 +101,8 @@ class RepeatedValidation {
     return granted;
   }
 
+  // Evaluates the rule without exceptions. If the object then passes or is skipped, no exception
+  // counts as used.
   void ClearUsedIfUnneeded(RuleResult& result) {
     match::AdmissionRequest request = context_.request;
     RequestContext inner(request, context_);
@@ -104,6 +113,8 @@ class RepeatedValidation {
       result.used.emplace();
   }
 
+  // Adds the exempt containers and the exceptions that did not apply to `result`, and corrects the
+  // container indexes in its message and path.
   void Describe(const ContainerDecision& decision, RuleResult& result) {
     base::Arena& arena = context_.arena;
     if (!rule_.body->is_pattern()) {

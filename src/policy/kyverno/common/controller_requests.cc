@@ -1,3 +1,7 @@
+// Keeps policies from blocking the requests of Kubernetes' own controllers, such as the removal of
+// a Pod's finalizer. A "generated" rule is one that autogen derives from a Pod rule for Deployments
+// and other Pod controllers.
+
 #include "policy/kyverno/common/controller_requests.h"
 
 #include "doc/edit.h"

@@ -1,3 +1,7 @@
+// Reads and applies the limits of a PolicyException: the containers and namespaces in its
+// annotations, its expiry, and the terms for self-service exceptions, which tenants write in their
+// own namespaces.
+
 #include "policy/kyverno/common/exception_scope.h"
 
 #include <algorithm>
@@ -29,6 +33,8 @@ std::string RepositoryOfParts(const functions::ImageReference& image) {
          (image.implied_namespace ? "/library/" : "/") + std::string(image.repository);
 }
 
+// Parses one item of the annotation `portcullis/containers`:
+// [NAME=]REGISTRY/REPOSITORY[:TAG][@DIGEST].
 std::optional<ContainerSelector> ParseSelector(std::string_view text) {
   ContainerSelector out;
   if (const std::size_t equals = text.find('='); equals != std::string_view::npos) {

@@ -1,3 +1,7 @@
+// Applies PolicyExceptions that exempt individual containers, such as a sidecar. If a Pod or
+// workload fails a rule, the rule is evaluated again without those containers. Updates get extra
+// evaluations, so that an exempt container cannot excuse a new violation in another one.
+
 #include "policy/kyverno/common/exempt_containers.h"
 
 #include <algorithm>
@@ -51,6 +55,7 @@ void VisitPodSpecsOf(const Value& object,
   }
 }
 
+// Returns the first exception that selects the container, or null.
 const ExceptionScope* FirstThatNames(const ExceptionScopes& exceptions, const Value& container) {
   constexpr std::uint64_t kWorkOfSelector = 32;  // each match parses the image
   for (const ExceptionScope* exception : exceptions) {
@@ -123,6 +128,7 @@ bool FailsOrErrs(Outcome outcome) {
   return outcome == Outcome::kFail || outcome == Outcome::kError;
 }
 
+// Returns the request rewritten as a CREATE of `object`.
 match::AdmissionRequest CreationOf(const Value& object, match::AdmissionRequest request) {
   request.operation = match::Operation::kCreate;
   request.object = object;
@@ -131,6 +137,8 @@ match::AdmissionRequest CreationOf(const Value& object, match::AdmissionRequest 
   return request;
 }
 
+// Evaluates one rule on variants of one request, and chooses the result that counts. An exception
+// is "granted" if its conditions hold for the request.
 class ContainerJudge {
  public:
   ContainerJudge(RequestContext& context, const ExceptionScopes& exceptions, RuleEvaluator evaluate)

@@ -1,3 +1,6 @@
+// Helpers for policies that verify images: they collect registry credentials, including the Pod's
+// imagePullSecrets, fetch attestations, and reject unsupported kinds of key URL.
+
 #include "policy/kyverno/common/image_access.h"
 
 #include <algorithm>

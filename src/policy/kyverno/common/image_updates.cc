@@ -1,3 +1,6 @@
+// Keeps image verification from disrupting running workloads. It recognises requests that start no
+// image, such as a scale-down, and decides when an update may pin a tag to its digest.
+
 #include "policy/kyverno/common/image_updates.h"
 
 #include <algorithm>
@@ -65,6 +68,7 @@ bool IsPinnedFormOf(std::string_view stored, std::string_view written,
                                        parts.path, ":", parts.tag});
 }
 
+// Returns true if the two values are equal, apart from image digests that only `stored` has.
 bool EqualApartFromPins(const doc::Value& written, const doc::Value& stored,
                         const RequestContext& context, int depth = 0) {
   constexpr int kDeepestImage = 32;

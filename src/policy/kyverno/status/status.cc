@@ -1,3 +1,6 @@
+// Computes the `status` of a Kyverno policy (conditions, rule counts and autogen rules), in the
+// form that Kyverno's CRDs store and `kubectl wait` reads.
+
 #include "policy/kyverno/status/status.h"
 
 #include <algorithm>
@@ -150,6 +153,8 @@ class PolicyStatusBuilder : DocumentLiterals {
     return doc::WithEntry(arena(), condition, "observedGeneration", *generation);
   }
 
+  // Adds the condition RequirementsMet if something is missing. While an access review is
+  // unanswered, a stored condition is kept instead.
   void AddRequirements(const Value& stored, doc::ListBuilder& conditions) {
     constexpr std::string_view kType = "RequirementsMet";
     for (const Value& old : doc::Items(stored, "conditions")) {
@@ -206,6 +211,8 @@ class PolicyStatusBuilder : DocumentLiterals {
                    {"verifyimages", count([](Rule rule) { return !rule.images.empty(); })}});
   }
 
+  // Returns `{name: content}` for `status.autogen`, or an empty map if the content is empty or too
+  // large.
   Value Autogen(std::string_view name, const Value& content) {
     if (content.size() == 0 || json::ToString(content).size() > kMaxAutogenBytes) {
       return Value::EmptyMap();
