@@ -1,3 +1,7 @@
+// Runs one evaluation of an admission request. It selects the policies, sets up their lookups and
+// limits, and adds the server's own denials and warnings. A request may need several attempts, for
+// example after waiting for a lookup.
+
 #include "server/attempt.h"
 
 #include <algorithm>

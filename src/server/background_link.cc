@@ -1,3 +1,6 @@
+// Starts the background controllers inside the server, with their own API client, and gives them
+// the policies that the server has loaded.
+
 #include "server/background_link.h"
 
 #include <memory>
@@ -8,6 +11,8 @@
 namespace portcullis::server {
 namespace {
 
+// Returns the policies in force and their settings, in the form that the controllers use. Returns
+// null before the first load.
 background::ViewPtr ViewOf(const ServerOptions& options, const ServerState& state) {
   const std::shared_ptr<const Generation> generation = state.publisher.current();
   if (generation == nullptr) return nullptr;

@@ -1,3 +1,5 @@
+// Loads and reloads the CA file of --client-ca, which verifies the API server's client certificate.
+
 #include "server/client_authority.h"
 
 #include <utility>

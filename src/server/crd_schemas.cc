@@ -1,3 +1,6 @@
+// Strips CustomResourceDefinitions down to what the server needs, and keeps their schemas
+// compressed until a mutation needs one.
+
 #include "server/crd_schemas.h"
 
 #include <cstddef>
@@ -16,6 +19,7 @@ namespace {
 
 using doc::Value;
 
+// Returns the OpenAPI schema without descriptions, examples and CEL validation rules.
 Value WithoutProse(const Value& schema, base::Arena& arena) {
   if (!schema.is_map()) return schema;
   doc::MapBuilder out;

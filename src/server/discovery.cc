@@ -1,3 +1,6 @@
+// Polls API discovery to find which policy kinds, and which other resources that the server
+// watches, the cluster serves, and in which versions.
+
 #include "server/discovery.h"
 
 #include <algorithm>

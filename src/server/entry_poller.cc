@@ -1,3 +1,6 @@
+// Refreshes each GlobalContextEntry that has an `apiCall` once per refreshInterval, and stores the
+// response for policies to read.
+
 #include "server/entry_poller.h"
 
 #include <algorithm>

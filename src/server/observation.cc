@@ -1,3 +1,5 @@
+// Under `serve --observe`, counts and logs what enforcing the policies would have done to requests.
+
 #include "server/observation.h"
 
 #include <set>

@@ -1,3 +1,6 @@
+// When a policy or a TTL label is written, checks that the installation has the RBAC permissions
+// and controllers for it. What is missing becomes an admission warning or a denial.
+
 #include "server/permission_check.h"
 
 #include <algorithm>
@@ -81,6 +84,7 @@ class PermissionChecker {
   std::set<std::string> warnings_;
 };
 
+// Returns why the policy's lookup would fail, or "" if no problem is known.
 std::string WhyUnreadable(const Generation& generation, const Requirement& look_up,
                           bool is_namespaced) {
   const controllers::KindResource& read = look_up.permission.resource;
@@ -98,6 +102,7 @@ std::string WhyUnreadable(const Generation& generation, const Requirement& look_
   return {};
 }
 
+// Returns what the GlobalContextEntry of this name requires, or nullopt if there is no such entry.
 std::optional<controllers::PolicyRequirements> NeedsOfEntry(const Generation& generation,
                                                             const std::string& name) {
   base::Arena arena;

@@ -1,3 +1,7 @@
+// Enforces the time and memory limits of each policy during one admission evaluation. A "tier" is
+// the kind of thread that evaluates the request (budgets.h). A "guest" is a namespaced or Audit
+// policy that runs on a heavy worker meant for the other policies.
+
 #include "server/policy_meter.h"
 
 #include <algorithm>
@@ -10,6 +14,7 @@
 namespace portcullis::server {
 namespace {
 
+// The memory, in bytes, that a policy in Review::capped may use.
 constexpr std::size_t kCappedMemory = std::size_t{256} << 10;
 // Each call of Spend() adds this many steps, to cover work that is not counted otherwise.
 constexpr std::uint32_t kStepsPerCall = 8;

@@ -1,3 +1,6 @@
+// Builds the admission warnings for a policy or PolicyException that is valid, but may not work as
+// intended in this cluster.
+
 #include "server/policy_warnings.h"
 
 #include <algorithm>
@@ -25,6 +28,8 @@ void AddSelectorWarnings(const doc::Value& document, std::vector<std::string>& o
     out.push_back(WarningOfMistake(one));
 }
 
+// Adds warnings about rules that rely on the requesting user, which a forged AdmissionReview could
+// fake.
 void AddRequesterRisks(const doc::Value& policy, const schema::TypeTable& types,
                        std::vector<std::string>& out) {
   std::set<std::string, std::less<>> granting;

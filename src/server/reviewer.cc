@@ -1,3 +1,7 @@
+// Evaluates an AdmissionReview, again if lookups or limits require that, and counts and logs the
+// result. A costly request moves to a higher "tier", a worker thread with a larger budget. An
+// "undecided" policy is one that could not be evaluated.
+
 #include "server/reviewer.h"
 #include "background/runtime.h"
 
@@ -31,6 +35,8 @@ bool Enforces(const Generation& generation, const policy::PolicyInfo& policy) {
   return traits != nullptr && traits->enforces;
 }
 
+// Returns true for the endpoints that check a written object, such as a policy, and evaluate no
+// policies.
 bool IsPolicyWrite(const webhooks::Endpoint& endpoint) {
   return endpoint.kyverno() != nullptr && !endpoint.kyverno()->asks_policies();
 }
@@ -155,6 +161,8 @@ bool Reviewer::CanResume(const Review& review) const {
                                      RecordingOf(review, now) != background::Recording::kPending));
 }
 
+// Returns true if the request must wait, because its URL path names a webhook revision that this
+// replica may not have loaded yet. It then has the replica catch up with the cluster.
 bool Reviewer::IsBehind(const webhooks::Endpoint& endpoint, Review& review) {
   const std::string_view revision = endpoint.revision();
   if (revision.empty() || !state_.catch_up || Current()->routing->HookOf(endpoint) != nullptr)

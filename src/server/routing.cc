@@ -1,3 +1,7 @@
+// Assigns the loaded policies to webhooks, builds the webhook configurations, and selects the
+// policies that each webhook call evaluates. A "need" (PolicyNeed) holds the rules, selectors and
+// settings that one policy requires of its webhook.
+
 #include "server/routing.h"
 
 #include <algorithm>
@@ -10,7 +14,8 @@
 namespace portcullis::server {
 namespace {
 
-// These two results are cached with each policy document from one load to the next.
+// KnownReach says why no request can reach a policy, and KnownRevision is a document's hash for the
+// revisions of webhooks. Both are cached with the document from one load to the next.
 struct KnownReach {
   std::string problem;
 };
@@ -43,7 +48,7 @@ Routing::Routing(world::Builder& builder, const std::shared_ptr<const engine::Sn
   }
   protections_ = webhooks::Protections(needs);
   if (!target) return;
-  // By the address of a document's root.
+  // Finds a compiled document by the address of its root value.
   absl::flat_hash_map<std::uint64_t, const engine::SetDocument*> compiled;
   for (const world::PolicySource& source : builder.policies().all()) {
     if (!source.loaded) continue;
@@ -69,7 +74,7 @@ Routing::Routing(world::Builder& builder, const std::shared_ptr<const engine::Sn
   });
   controllers::PartialPlanner::FullPlan full_plan;
   for (const webhooks::HookPlan& plan : plans) {
-    // This webhook's path has no revision.
+    // Skip the webhook that runs mutations a second time, because its path has no revision.
     if (plan.call == webhooks::Route::Call::kAgain) continue;
     RoutedHook& hook = hooks_[plan.revision];
     for (const webhooks::PolicyNeed* need : plan.policies) {

@@ -1,3 +1,6 @@
+// Reads the settings in Kyverno's ConfigMap, such as resource filters and webhook selectors, and
+// combines them with the server's flags.
+
 #include "server/settings.h"
 
 #include <algorithm>

@@ -1,3 +1,6 @@
+// Converts watched objects into the compact form that the server caches: policies and CRDs as JSON
+// text, and the objects that policies read without unneeded metadata.
+
 #include "server/stored_objects.h"
 
 #include <algorithm>
@@ -33,6 +36,7 @@ Value Typed(const lookup::ClusterResource& resource, const Value& object,
   return out.Build(arena);
 }
 
+// Returns true for an established CRD that serves a policy kind which we evaluate.
 bool DefinesPolicies(const Value& crd) {
   const Value* names = doc::LookupKeys(crd, {"spec", "names"});
   const Value* status = doc::Member(crd, "status");
@@ -53,6 +57,7 @@ bool DefinesPolicies(const Value& crd) {
          std::ranges::any_of(doc::Items(spec, "versions"), is_evaluated);
 }
 
+// A cached object that counts against a memory budget for as long as it exists.
 struct ChargedObject : lookup::CachedObject {
   std::shared_ptr<base::ByteBudget> budget;
   std::optional<base::ByteBudget::Share> share;

@@ -1,3 +1,7 @@
+// Runs admission requests that are too costly for an event loop on worker threads. There are four
+// queues ("lanes"): medium and heavy requests, each with a separate one for namespaced and Audit
+// policies.
+
 #include "server/workers.h"
 
 #include <algorithm>

@@ -1,3 +1,6 @@
+// Bounds the cardinality of Prometheus metrics whose labels come from requests and policies. As the
+// table fills up, new series lose labels, but no count is lost.
+
 #include "telemetry/series_table.h"
 
 #include "base/hash.h"

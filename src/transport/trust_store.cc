@@ -1,3 +1,6 @@
+// Builds the OpenSSL store of the CAs that outgoing TLS connections trust, and rebuilds it when a
+// CA file changes.
+
 #include "transport/trust_store.h"
 
 #include <openssl/err.h>
@@ -13,6 +16,8 @@
 namespace portcullis::transport {
 namespace {
 
+// Returns true if the directory has certificates named by their hash, as `openssl rehash` makes
+// them.
 bool IsHashedDirectory(const char* path) {
   std::error_code error;
   for (std::filesystem::directory_iterator file(path, error), end; file != end;
