@@ -1,3 +1,7 @@
+// Works out which fields, functions and outside services a policy uses, without running it. This
+// file splits a document into rules and answers questions about them; fields_flow.cc walks each
+// rule.
+
 #include "analysis/analysis.h"
 
 #include <algorithm>

@@ -8,6 +8,7 @@
 namespace portcullis::analysis {
 namespace {
 
+// Tests that the analysis finds what a policy reads, writes and looks up without running it.
 using Strings = std::vector<std::string>;
 
 class Analysis : public testing::Test {

@@ -1,4 +1,6 @@
-// Implements the part of Tracker (flow.h) that analyses CEL expressions.
+// Finds the fields that a CEL expression reads and writes, and the lookups that it makes, without
+// evaluating it. This is the CEL part of Tracker (flow.h). A Flow describes the values that an
+// expression may have.
 
 #include <algorithm>
 

@@ -1,3 +1,6 @@
+// Works out whether Kyverno deletes the objects of a synchronized generate rule when their trigger,
+// the object that caused them, is deleted or stops matching the rule.
+
 #include "analysis/deletions.h"
 
 #include <algorithm>

@@ -1,3 +1,6 @@
+// Decides from the fields that mutations read and write whether running one twice changes an object
+// again, and whether the order of two mutations matters.
+
 #include "analysis/effects.h"
 
 #include <algorithm>
@@ -9,6 +12,8 @@
 namespace portcullis::analysis {
 namespace {
 
+// Moves a path in a Pod to the Pod template at `frame`. For example, "object/spec" becomes
+// "object/spec/template/spec".
 std::string Framed(const std::string& path, std::string_view frame) {
   constexpr std::string_view kRoot = "object/";
   if (frame.empty() || !path.starts_with(kRoot)) return path;
@@ -42,6 +47,7 @@ bool Touches(const std::string& written, const std::string& path) {
   return IsWithin(path, written) || IsWithin(written, path);
 }
 
+// Returns false if the names of their list items show that the two writes change different items.
 bool MayBeOneItem(const Write& a, const Write& b) {
   for (std::size_t i = 0; i < std::min(a.items.size(), b.items.size()); ++i) {
     const std::string& own = a.items[i].name;

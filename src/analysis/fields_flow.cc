@@ -1,4 +1,5 @@
-// Walks the fields of a rule, and passes each expression, pattern and patch to Tracker (flow.h).
+// Walks the fields of a policy rule to find what it reads, writes and looks up. Each expression,
+// pattern and patch is passed to Tracker (flow.h). A Flow describes the values that one may have.
 
 #include <algorithm>
 #include <utility>
@@ -328,6 +329,7 @@ class RuleReader {
         .insert(path.texts.begin(), path.texts.end());
   }
 
+  // Records `kinds` as kinds or resources that the rule generates, or mutates as targets.
   void AddProducts(const std::vector<std::string>& kinds) {
     for (const std::string& kind : kinds) {
       if (!kind.empty()) rule_.products.insert(kind);

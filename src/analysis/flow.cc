@@ -1,3 +1,7 @@
+// Records which fields of a request a policy rule reads and writes, and how it uses them, without
+// running the rule. A Flow describes the values that an expression may have, and the Tracker passes
+// Flows from one expression to the next.
+
 #include "analysis/flow.h"
 
 #include <algorithm>
@@ -23,6 +27,7 @@ void AddDistinct(std::vector<T>& to, const std::vector<T>& from) {
   }
 }
 
+// Enforces kMaxTexts and kMaxTextSize, putting the marker kUnknown in place of what is dropped.
 void Bound(std::vector<std::string>& texts) {
   if (texts.size() > kMaxTexts) {
     texts.resize(kMaxTexts);

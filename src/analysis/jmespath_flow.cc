@@ -1,4 +1,6 @@
-// Implements the part of Tracker (flow.h) that analyses JMESPath and `{{ }}` variables.
+// Finds the fields that a JMESPath expression or a `{{ }}` variable reads, without evaluating it.
+// This is the JMESPath part of Tracker (flow.h). A Flow describes the values that an expression may
+// have.
 
 #include <algorithm>
 
@@ -58,6 +60,8 @@ class JmespathReader {
   }
 
  private:
+  // Returns the value of `{{@}}`, the field that is being patched. If that field is not known, the
+  // rule counts as reading unknown fields.
   Flow Here() {
     if (!tracker_.here.empty()) return tracker_.At(tracker_.here);
     tracker_.rule.has_unknown_reads = true;

@@ -1,3 +1,6 @@
+// Finds the public keys with which a policy verifies image signatures. It lists those in a key
+// management service (KMS), and reports those that cannot work.
+
 #include "analysis/keys.h"
 
 #include <algorithm>

@@ -13,20 +13,22 @@
 
 namespace portcullis::analysis {
 
-// Returns the parts of a generate rule that, when edited, cause its random values to be generated
-// again. These are `variables` and `generate` of a CEL policy, or a classic rule without settings
-// such as `synchronize`. `rule` is the classic rule, or the spec of the CEL policy.
+// Returns the parts of a generate rule whose editing makes the rule generate new random values. For
+// a CEL policy, `rule` is its spec, and the result holds `variables` and `generate`. For a classic
+// rule, the result is the rule without settings such as `synchronize`.
 doc::Value PartsBehindValues(const doc::Value& rule, bool is_classic, base::Arena& arena);
 
-// Returns true if a generated object of this core kind has data that no rule can generate again.
-// `has_password` says that the object is not a clone, and that its rule may call `random`.
+// Returns true if deleting a generated object of this core kind loses data that generating it again
+// would not bring back, such as a volume's contents. Pass true for `has_password` if the object may
+// hold a random value: it is not a clone, and its rule may call `random`.
 inline bool IsIrreplaceableKind(std::string_view kind, bool has_password) {
   return kind == "PersistentVolumeClaim" || kind == "PersistentVolume" || kind == "Namespace" ||
          (kind == "Secret" && has_password);
 }
 
-// Returns `rule` without `synchronize`, `generateExisting` and `orphanDownstreamOnPolicyDelete`.
-// Checkpoints store a digest of the result, so its form must not change.
+// Returns `rule` without `synchronize`, `generateExisting` and `orphanDownstreamOnPolicyDelete`. Do
+// not change the form of the result, because the controllers' saved state (their checkpoints) holds
+// a hash of it.
 doc::Value WithoutSyncSettings(const doc::Value& rule, bool is_classic, base::Arena& arena);
 
 // Returns true if `path` is read in one of the rule's top-level `fields`.

@@ -1,3 +1,6 @@
+// Works out which operations (CREATE, UPDATE and so on) start a generate or mutate-existing rule,
+// and whether the rule depends on the user who sent the request.
+
 #include "analysis/requests.h"
 
 #include <algorithm>
@@ -15,6 +18,7 @@
 namespace portcullis::analysis {
 namespace {
 
+// Returns true if a request with this operation can start the rule.
 bool RunsFor(const Rule& rule, match::Operation operation) {
   namespace classic = policy::kyverno::classic;
   // A condition that compares the operation only with CREATE is another way to write `operations`.

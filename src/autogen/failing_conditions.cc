@@ -1,3 +1,7 @@
+// Finds CEL that could end in an error once a Kyverno policy or exception is turned into a native
+// policy, which the API server evaluates. It looks for reads of fields that may be missing, and for
+// `orValue` on a value that is not optional.
+
 #include "autogen/failing_conditions.h"
 
 #include <algorithm>
@@ -109,7 +113,7 @@ class FailureSearch {
              AreOperandsSafe(call, present);
     }
     // An operand of `&&` or `||` matters only if the earlier ones do not decide, so it can rely on
-    // their guards.
+    // their tests that a field exists, such as has().
     PresentFields guarded = present;
     return std::ranges::all_of(ast_.children(call), [&](const cel::Child& child) {
       const bool is_safe = IsSafe(child.expr, guarded);

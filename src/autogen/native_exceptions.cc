@@ -1,4 +1,5 @@
-// Translates PolicyExceptions into parts of a native policy.
+// Translates PolicyExceptions into CEL for a native policy (a ValidatingAdmissionPolicy or
+// MutatingAdmissionPolicy), because the API server knows nothing of PolicyExceptions.
 
 #include <algorithm>
 
@@ -109,6 +110,8 @@ std::string WhyNotExact(const doc::Value& spec, const doc::Value& policy) {
   return {};
 }
 
+// Appends `items` as a list literal to the CEL concatenation `sum`. If there is a `condition`, the
+// items count only when it is true.
 void AddList(std::string& sum, std::span<const doc::Value> items, const std::string& condition) {
   if (items.empty()) return;
   if (!sum.empty()) sum += " + ";

@@ -1,3 +1,6 @@
+// Lists the fields of Kyverno's CEL policies and exceptions that the translation to native
+// admission policies knows, and finds any other field, so that none is dropped silently.
+
 #include "autogen/native_fields.h"
 
 #include <span>
@@ -62,6 +65,8 @@ constexpr Field kException[] = {{"policyRefs", kObjects, kReference},
                                 {"reportResult", kAny},
                                 {"properties", kAny}};
 
+// Returns the path of the first field in the document's spec that the table `spec` does not list,
+// or "" if there is none.
 std::string FirstOther(const doc::Value& document, std::span<const Field> spec) {
   const doc::FieldFindings found = doc::CheckFields(document, spec);
   return found.unknown.empty() ? std::string() : found.unknown.front();

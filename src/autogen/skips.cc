@@ -1,3 +1,7 @@
+// Decides which requests are skipped by the rules that autogen derives from a Pod rule for
+// Deployments, Jobs and other Pod controllers, such as an update that only scales down. WhySkipped
+// decides in C++, and SkipConditions writes CEL match conditions for native policies.
+
 #include "autogen/skips.h"
 
 #include <algorithm>
@@ -75,6 +79,8 @@ bool IsOwnedReplicaSet(const GeneratedRule& rule, const match::AdmissionRequest&
           std::ranges::count(kDeploymentControllers, user) != 0);
 }
 
+// Returns true for an update that only scales a workload down, suspends it, changes its finalizers
+// or owners, or edits its metadata while it is being deleted.
 bool WindsDown(const match::AdmissionRequest& request) {
   if (!IsObjectUpdate(request)) return false;
   const doc::Value spec = doc::FieldAt(request.object, {"spec"});

@@ -39,6 +39,7 @@ class CelFixture : public testing::Test {
     return result.is_error() ? "error" : json::ToString(result);
   }
 
+  // Returns a pseudo-random number that is less than `count`.
   std::size_t Below(std::size_t count) { return random_() % count; }
   std::string OneOf(const std::vector<std::string>& texts) { return texts[Below(texts.size())]; }
 

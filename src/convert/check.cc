@@ -1,3 +1,6 @@
+// Checks a classic Kyverno policy against its conversion to CEL. It loads both, and searches for an
+// admission request on which they decide differently, apart from the documented differences.
+
 #include "convert/check.h"
 
 #include <algorithm>
@@ -168,6 +171,7 @@ class KnownDifferences {
   bool has_controllers_ = false;
 };
 
+// Returns an error that shows the request on which the two policies differ, and what each decided.
 base::Error Describe(const search::Counterexample& example) {
   std::string text = "the conversion differs from the original on this ";
   text.append(match::OperationName(example.operation)).append(": ");
@@ -190,6 +194,7 @@ base::Error Describe(const search::Counterexample& example) {
   return out;
 }
 
+// Returns true if some policy runs at admission, and not only in the background.
 bool TakesRequests(const engine::Snapshot& snapshot) {
   for (const engine::PolicySet::Member& family : snapshot.policies->families()) {
     for (std::size_t i = 0; i < family.set->size(); ++i) {
@@ -199,6 +204,7 @@ bool TakesRequests(const engine::Snapshot& snapshot) {
   return false;
 }
 
+// Names what the comparison could not exercise, such as "signatures", or returns "".
 std::string WhatIsUnchecked(const Drafts& drafts, const search::Result& result) {
   std::vector<std::string> parts;
   const auto note = [&](bool holds, const char* part) {

@@ -1,3 +1,7 @@
+// Converts one classic Kyverno policy and its exceptions to CEL policies: it translates the rules,
+// compares the result with the original, and writes the YAML. A policy that cannot be converted
+// faithfully is declined, which means left unconverted with a reason.
+
 #include "convert/convert.h"
 
 #include <algorithm>
@@ -63,6 +67,7 @@ std::vector<std::vector<Rule>> MutationGroups(const std::vector<Rule>& rules) {
   return groups;
 }
 
+// Translates the policy's rules into drafts, which are new CEL policies that have no name yet.
 Drafts DraftsOf(const Source& source, Job& job) {
   Drafts out;
   if (source.document.StringAt("kind").ends_with("CleanupPolicy")) {
@@ -196,8 +201,8 @@ class PolicyConverter {
     // Updates can be compared with the original only if the conversion also tolerates existing
     // violations, so that is on for the first check.
     source.keeps_tolerance = true;
-    // Each comparison may find one missing field that CEL from the original policy must guard
-    // against. The translation is then repeated with that guard.
+    // Each comparison may find one field that the original's own CEL reads although it can be
+    // missing. The translation is then repeated with a has() test (a guard) for that field.
     constexpr std::size_t kMostGuards = 6;
     for (;; out_ = {}) {
       if (!Translate(source, job)) return out_;
@@ -307,6 +312,7 @@ class PolicyConverter {
     out_.differences.merge(DifferencesFromKyverno(originals, made_, arena_));
   }
 
+  // Records that the policy is left unconverted for `reason`, and returns false.
   bool Decline(base::Error reason, const input::Document& where) {
     reason.span = world::LocateText(where, reason.path);
     std::string draft = std::move(out_.text);

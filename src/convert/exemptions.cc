@@ -1,3 +1,7 @@
+// Turns the requests that an installation exempts, such as excluded namespaces and Kyverno's
+// resourceFilters, into match conditions and selectors. A native policy needs these, because the
+// API server evaluates it without the webhook that would apply the exemptions.
+
 #include "convert/exemptions.h"
 
 #include <algorithm>
@@ -27,10 +31,12 @@ Expr RequestText(std::string_view field) {
   return OrValue(Select(Name("request"), field, true, Type::kString), Text(""));
 }
 
+// Returns true if a filter's `pattern` may match this part of a resource's name, such as its group.
 bool MayFit(std::string_view pattern, std::string_view part) {
   return base::HasWildcard(part) || base::WildcardMatch(pattern, part);
 }
 
+// Returns true if an entry of `resourceFilters` may match requests for the resource.
 bool MayFilter(const Filter& filter, const Resource& resource) {
   return MayFit(filter.kind.group, resource.group) &&
          MayFit(filter.kind.version, resource.version) && MayFit(filter.kind.kind, resource.kind) &&

@@ -1,3 +1,5 @@
+// Tests that a converted native policy exempts the same requests as the webhook does.
+
 #include "convert/exemptions.h"
 
 #include "convert/cel_fixture.h"

@@ -1,3 +1,6 @@
+// Checks that each `${NAME}` that Flux substitutes in a policy survives the conversion to CEL. It
+// renames (marks) each use uniquely before the translation, and looks for those names afterwards.
+
 #include "convert/flux_variables.h"
 
 #include <algorithm>
@@ -26,6 +29,7 @@ std::size_t CountOfSubstring(std::string_view text, std::string_view part) {
   return count;
 }
 
+// Returns the prefix that makes the name of a Flux variable unique to one of its uses.
 std::string PrefixOfUse(std::size_t index) { return "Use" + std::to_string(index) + "_of_"; }
 
 }  // namespace

@@ -1,3 +1,6 @@
+// Rewrites a kyverno-test.yaml so that its `results` refer to the converted CEL policies. It first
+// runs trial entries (probes) to learn which new policy applies to each resource.
+
 #include "convert/test_files.h"
 
 #include <algorithm>

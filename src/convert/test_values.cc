@@ -1,3 +1,6 @@
+// Turns the variable values of a classic Kyverno test into ConfigMaps and other objects from which
+// the converted policy reads the same values. A test cannot set the variables of a CEL policy.
+
 #include "convert/test_values.h"
 
 #include <algorithm>
@@ -168,6 +171,7 @@ class ValuesConverter {
     return out;
   }
 
+  // Returns a string field of `owner` with its `{{ }}` variables substituted, or "" if that fails.
   std::string_view Filled(const Value& owner, std::string_view field,
                           variables::Scope& scope) const {
     const variables::Rendered text =
@@ -232,6 +236,7 @@ class ValuesConverter {
               arena_, {{"name", doc::MakeString(arena_, place.name)}, {"namespace", ns}})}});
   }
 
+  // Merges the map `above` into `below`, recursively. Where they conflict, `above` wins.
   Value Overlaid(const Value& below, const Value& above) const {
     if (!below.is_map() || !above.is_map()) return above;
     doc::MapBuilder out(below);

@@ -1,3 +1,6 @@
+// Prints a converted policy as people write YAML: lists of strings on one line, and CEL expressions
+// as literal blocks where they would otherwise need single quotes.
+
 #include "convert/yaml_text.h"
 
 #include <algorithm>

@@ -1,3 +1,7 @@
+// Describes each rule of a policy as a document of facts, such as the kinds that it matches and the
+// fields that it reads. The table of known differences from Kyverno runs CEL on these documents to
+// find the rules that a difference affects (table/README.md).
+
 #include "differences/facts.h"
 
 #include <algorithm>
@@ -80,6 +84,7 @@ void AddCelControllers(Scoped& out, base::Arena& arena) {
   }
 }
 
+// Appends the rules of a policy or exception to `all`, each with the resources that it matches.
 void AddRules(const Value& document, std::vector<Scoped>& all, base::Arena& arena) {
   const std::size_t first = all.size();
   for (Rule& rule : analysis::RulesOf(document)) {

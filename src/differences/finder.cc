@@ -1,3 +1,7 @@
+// Evaluates the table of known differences from Kyverno, whose rows have CEL expressions. It finds
+// the policies that each row affects, and the rows that explain a mismatch: a request to which
+// Kyverno and Portcullis gave different answers.
+
 #include "differences/finder.h"
 
 #include <algorithm>
@@ -25,6 +29,7 @@ base::Error RowError(const Row& row, std::string_view field, std::string message
   return error;
 }
 
+// Appends to `out` the JSON pointer of each place at which `a` and `b` differ.
 void AddChanges(const Value& a, const Value& b, const std::string& pointer,
                 std::vector<std::string>& out) {
   if (a.is_map() && b.is_map()) {
@@ -189,8 +194,8 @@ base::Result<Judgement> Finder::Judge(const Value& mismatch, base::Arena& arena)
     return base::WildcardMatch(one.as_string(), resource) ||
            base::WildcardMatch(one.as_string(), part);
   };
-  // A row without a `policy` expression cannot be detected from policy files. It is announced to
-  // all users, so it is a candidate for every rule.
+  // A row without a `policy` expression cannot be detected from policy files. The manual announces
+  // it to all users, so it is a candidate for every rule.
   std::vector<Match> candidates = out.announced;
   for (const Compiled& compiled : rows_) {
     if (!compiled.row->policy.empty()) continue;

@@ -28,6 +28,7 @@ struct Match {
 };
 
 struct Judgement {
+  // The rows that apply to the policies of the mismatch, so that users are told of them.
   std::vector<Match> announced;
   // The matches in `announced` that explain this request and the direction of the mismatch.
   std::vector<Match> covering;

@@ -1,3 +1,6 @@
+// Finds CEL in a policy that compiles but does not do what its author meant, such as quantities
+// compared as strings, and writes the corrected expression for the warning's hint.
+
 #include "guide/cel_mistakes.h"
 
 #include <algorithm>
@@ -52,6 +55,7 @@ class QuantityComparisons {
   }
 
  private:
+  // Returns true if the node reads a field that holds a quantity, perhaps through string().
   bool IsField(ExprId id) const {
     const Expr& node = ast_.node(id);
     if (node.kind == ExprKind::kCall && node.name == "string" && node.count == 1)
@@ -70,6 +74,7 @@ class QuantityComparisons {
     schema::Quantity quantity;
     return schema::Quantity::Parse(text, quantity) && quantity.ToString() != text;
   }
+  // Returns CEL that parses the node as a quantity.
   std::string Parsed(ExprId id) const {
     const Expr& node = ast_.node(id);
     // The empty string is not a valid quantity. Zero replaces it, because both sort before all

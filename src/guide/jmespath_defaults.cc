@@ -1,3 +1,6 @@
+// Writes advice on giving a field a default in a classic policy's JMESPath. `||` also replaces
+// `false`, so a field that may be `false` needs `not_null`. Schemas tell which fields those are.
+
 #include "guide/jmespath_defaults.h"
 
 #include <algorithm>
@@ -13,6 +16,7 @@
 namespace portcullis::guide {
 namespace {
 
+// Returns what the schemas say about the value of a JMESPath expression.
 Members ValueOfJmespath(std::string_view source, const KnownVariables& variables) {
   Members value;
   UnknownMembersOfJmespath(source, variables, &value);

@@ -1,3 +1,6 @@
+// Finds plain maps among the list items of a mutation's apply configuration, which the API server
+// cannot merge, and writes the typed form, such as `Object.spec.volumes{name: 'scratch'}`.
+
 #include "guide/untyped_items.h"
 
 #include <algorithm>
@@ -82,6 +85,8 @@ class TypedForm {
   std::vector<std::string> item_types_;
 };
 
+// Returns true if a type name such as "Object.spec.volumes" leads to a list whose items an apply
+// configuration can merge. `at` describes the object.
 bool IsMergedList(std::string_view type, Members at, bool merges_atomics) {
   std::vector<UnknownMember> unknown;
   for (std::size_t dot = type.find('.'); dot != std::string_view::npos;) {

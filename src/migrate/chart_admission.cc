@@ -1,3 +1,6 @@
+// Checks, before a migration from Kyverno, whether the cluster's policies would deny the objects of
+// the Portcullis Helm chart, or generate further objects for them.
+
 #include "migrate/chart_admission.h"
 
 #include <memory>
@@ -83,6 +86,8 @@ base::Result<void> CheckGeneratedForChart(background::Evaluator& evaluator,
   return {};
 }
 
+// Reports if policies would deny the creation of one object of the chart, or generate objects for
+// it in the namespace `ns`.
 base::Result<void> CheckChartObject(background::Evaluator& evaluator, const Value& object,
                                     const Value& user, const std::string& ns, Findings& findings) {
   base::Arena arena;

@@ -1,3 +1,6 @@
+// Predicts which objects the controllers of Portcullis would create, update or delete when they
+// take over from Kyverno's, and which generated objects Kyverno could overwrite after a rollback.
+
 #include "migrate/controller_changes.h"
 
 #include <algorithm>
@@ -47,8 +50,9 @@ bool KyvernoRegenerates(const Kyverno& kyverno, const TriggerRule& rule) {
          (rule.synchronizes || (rule.is_cel() && rule.on_existing));
 }
 
-// Kyverno deletes and recreates the objects of a synchronized GeneratingPolicy every hour
-// (pkg/policy/gpol.go). KyvernoRegenerates covers the passwords among them.
+// Returns true if Kyverno could destroy the data in PersistentVolumeClaims, PersistentVolumes or
+// Namespaces that the rule generates. It deletes and recreates the objects of a synchronized
+// GeneratingPolicy every hour (pkg/policy/gpol.go). KyvernoRegenerates covers generated passwords.
 bool KyvernoDeletesData(const TriggerRule& rule) {
   const auto may_have_data = [](const background::GeneratedKind& one) {
     return one.Matches("", one.kind) &&

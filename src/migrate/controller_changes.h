@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_MIGRATE_CONTROLLER_CHANGES_H_
 #define PORTCULLIS_MIGRATE_CONTROLLER_CHANGES_H_
 
-// Finds what the controllers of Portcullis would do first after a cut-over, and which generated
-// objects they would not keep synchronized. The functions block on the API server.
+// Finds what the controllers of Portcullis would do first once they take over from Kyverno's (the
+// cut-over), and which generated objects they would not keep synchronized. The functions block on
+// the API server.
 
 #include <functional>
 #include <string>

@@ -1,3 +1,6 @@
+// Finds the Flux HelmReleases and Kustomizations whose `dependsOn` or `healthChecks` wait for
+// Kyverno. They would stall once a migration removes Kyverno.
+
 #include "migrate/flux_dependents.h"
 
 #include <algorithm>
@@ -97,7 +100,7 @@ base::Result<Value> FindFluxDependents(background::ClusterClient& client, const 
   PC_ASSIGN(const FluxObjects objects, ReadFluxObjects(client, scratch));
   if (objects.empty()) return Value();
   Descriptions removed;  // These objects are removed with Kyverno.
-  Descriptions shared;   // This has the first owner that deploys more than Kyverno.
+  Descriptions shared;   // The first owner that deploys more than Kyverno, if any.
   for (const Component component : kComponents) {
     if (kyverno[component]) removed.insert(Describe(kyverno[component]->object));
   }

@@ -1,3 +1,6 @@
+// Reads what RBAC allows Kyverno's service accounts to do, and copies the rules and bindings that
+// give the accounts of Portcullis the same permissions.
+
 #include "migrate/grants.h"
 
 #include <algorithm>
@@ -35,6 +38,7 @@ bool IsAggregatedByChart(const Value& role, Component component) {
           labels.StringAt("app.kubernetes.io/part-of") == "kyverno");
 }
 
+// Returns true if the ClusterRole `role` aggregates the ClusterRole `part`.
 bool Gathers(const Value& role, const Value& part) {
   return std::ranges::any_of(
       doc::Items(MapAt(role, "aggregationRule"), "clusterRoleSelectors"),
@@ -43,6 +47,7 @@ bool Gathers(const Value& role, const Value& part) {
       });
 }
 
+// Returns true if the RBAC rule is only for Kyverno's own API groups, or only for Events.
 bool IsBookkeepingRule(const Value& rule) {
   const std::vector<std::string> groups = StringsAt(rule, "apiGroups");
   // The chart of Portcullis has its own rules for Events.

@@ -1,3 +1,6 @@
+// Finds the Deployments of Kyverno and Portcullis in a cluster, and reads their flags, versions and
+// rollout state for a migration.
+
 #include "migrate/installation.h"
 
 #include <algorithm>

@@ -19,7 +19,8 @@
 
 namespace portcullis::migrate {
 
-// The cut-over records in this annotation how many replicas a Deployment of Kyverno had.
+// The cut-over, the step at which Portcullis takes over and Kyverno is stopped, records in this
+// annotation how many replicas a Deployment of Kyverno had.
 inline constexpr std::string_view kReplicasAnnotation = "portcullis/replicas";
 inline constexpr std::string_view kKyvernoWebhookLabel = "webhook.kyverno.io/managed-by";
 inline constexpr std::string_view kKyvernoPods =
@@ -52,7 +53,8 @@ class Program {
 
 struct Deployment {
   Value object;
-  // Whether the Deployment belongs to the installation, because it runs, or ran until a cut-over.
+  // True if the Deployment counts as part of the installation, as when it runs, or ran until the
+  // migration stopped it. False for a controller that the user has scaled to 0.
   bool is_used = true;
 
   std::string name() const { return NameOf(object); }

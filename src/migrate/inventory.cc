@@ -1,3 +1,6 @@
+// Reports the ConfigMap keys and the objects of a Kyverno installation that a migration to
+// Portcullis does not carry over, so that none is lost unnoticed.
+
 #include "migrate/inventory.h"
 
 #include <algorithm>

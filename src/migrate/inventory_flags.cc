@@ -1,4 +1,5 @@
-// Implements the part of inventory.h that is about Kyverno's flags and their environment variables.
+// Reports the flags and environment variables of Kyverno that a migration to Portcullis does not
+// carry over, or does not know. It implements a part of inventory.h.
 
 #include <algorithm>
 #include <string>
@@ -92,6 +93,7 @@ constexpr FixedFlag kFixedFlags[] = {
      "more"},
 };
 
+// Returns true if Kyverno runs with a value of this flag that matches how Portcullis behaves.
 bool IsUsual(const FixedFlag& fixed, const Program& program) {
   if (fixed.usual == "true" || fixed.usual == "false") {
     const bool usual = fixed.usual == "true";

@@ -1,4 +1,5 @@
-// Implements the part of inventory.h that is about the Pod templates of Kyverno.
+// Reports the settings of Kyverno's Pods, such as annotations and sidecar containers, that a
+// migration to Portcullis does not carry over. It implements a part of inventory.h.
 
 #include <algorithm>
 #include <initializer_list>

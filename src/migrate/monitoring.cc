@@ -1,3 +1,6 @@
+// Derives the chart values for a ServiceMonitor, alerts and a Grafana dashboard from those that
+// monitor Kyverno, and reports the queries that would stop working under Portcullis.
+
 #include "migrate/monitoring.h"
 
 #include <algorithm>
@@ -56,6 +59,7 @@ class MonitoringChooser {
   }
 
  private:
+  // Returns the metrics, labels and scrape targets in a PromQL query that Portcullis lacks.
   std::set<std::string> Missing(std::string_view query) const {
     return MissingIn(query, targets_, {kyverno_.ns, survey_.found.portcullis.ns});
   }
@@ -104,7 +108,8 @@ class MonitoringChooser {
     return {};
   }
 
-  // `scraped` is the Service itself, or the Pod template.
+  // Records a Service or Deployment of Kyverno that Prometheus may scrape, and appends its labels
+  // to `labels`. `scraped` is the Service itself, or the Pod template.
   void AddTarget(const Value& object, const Value& scraped, std::vector<Value>& labels) {
     targets_.insert(NameOf(object));
     labels.push_back(doc::DeepCopy(arena_, LabelsOf(scraped)));

@@ -84,7 +84,7 @@ class ObjectChecks {
   std::map<const background::PolicyEntry*, Mutation> mutations_;
   std::map<const background::PolicyEntry*, std::int64_t> changes_;
   std::map<const background::PolicyEntry*, bool> is_example_final_;
-  // Whether Kyverno's reports controller may list each resource.
+  // For each resource, true if Kyverno's reports controller may list it.
   std::map<std::string, bool> may_list_;
   Examples examples_;
   std::set<const background::PolicyEntry*> compared_;

@@ -1,3 +1,5 @@
+// Finds the installed policy CRDs that are too old to store a field that Portcullis knows.
+
 #include "migrate/outdated_crds.h"
 
 #include "migrate/reading.h"

@@ -1,3 +1,6 @@
+// Chooses the resources that policies may look up, and the RBAC rules of the controllers, for the
+// chart values of a migration. The choice follows what RBAC allows Kyverno to do.
+
 #include "migrate/permissions.h"
 
 #include <algorithm>
@@ -15,6 +18,7 @@ namespace {
 
 using background::ApiResource;
 
+// Returns true if RBAC lets Kyverno's admission or reports controller get or list the resource.
 bool KyvernoReads(const Grants& grants, const ApiResource& resource, std::string_view ns = {},
                   std::string_view name = {}) {
   for (const Component component : {Component::kAdmission, Component::kReports}) {
@@ -49,6 +53,8 @@ bool AddLookUp(const Grants& grants, const ApiResource& resource, LookUps& out) 
   return is_added;
 }
 
+// For policies that choose a lookup's resource at run time, grants the resources that Kyverno may
+// read in all namespaces, apart from those in its own API groups.
 void AddUnknownLookUps(const Survey& survey, const std::set<std::string>& readers, LookUps& out,
                        Findings& findings) {
   for (const background::ResourcePtr& resource : survey.client.resources()->all()) {
@@ -160,7 +166,7 @@ class RuleChooser {
     // RulesToCopy has Kyverno's rules, except those for its own API groups and for Events.
     if (missing.empty() && !IsKyvernosOwnGroup(resource.group) && resource.resource != "events")
       return;
-    // The policy works without this permission, as it has under Kyverno.
+    // Ignore a missing permission that the policy works without, as it did under Kyverno.
     if (!missing.empty() && !is_essential) return;
     if (missing.empty() || watches)
       Add(RuleFor(arena_, resource.group, {resource.resource}, needed.verbs));

@@ -1,4 +1,5 @@
-// Implements the part of differences.h that is about policies and exceptions.
+// Finds the policies and exceptions of a cluster that would not load, or would behave differently,
+// under Portcullis. It implements a part of differences.h.
 
 #include <algorithm>
 #include <map>

@@ -1,3 +1,6 @@
+// Finds what a user must know before migrating from Kyverno, as far as the policies show it:
+// documents that do not load, known differences, and rules that name Kyverno's service accounts.
+
 #include "migrate/policy_findings.h"
 
 #include <algorithm>

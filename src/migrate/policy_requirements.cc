@@ -1,3 +1,6 @@
+// Decides which requirements of the policies, such as hosts to call and Secrets to read, a
+// migration plan puts into the chart values, and reports some that it withholds.
+
 #include "migrate/policy_requirements.h"
 
 #include <algorithm>
@@ -14,6 +17,8 @@ using controllers::Requirement;
 
 bool PlansClientCa(const Survey& survey) { return !survey.own_values.StringAt("clientCA").empty(); }
 
+// Returns true if the plan lets the webhook get a resource that triggers rules, so that it can
+// check a request that claims to be about it. `policy` is the policy that needs this.
 bool GrantsTriggerRead(const Survey& survey, const Requirement& read, const Value& policy,
                        Findings& findings) {
   // Without Kyverno's background controller, the plan enables no rule that has triggers.
@@ -35,7 +40,8 @@ bool GrantsTriggerRead(const Survey& survey, const Requirement& read, const Valu
   return false;
 }
 
-// `secret` is NAME or NAMESPACE/NAME.
+// Returns true if Kyverno may get the Secret, and otherwise reports that it may not. `secret` is
+// NAME or NAMESPACE/NAME.
 bool GrantsRegistrySecret(const Survey& survey, const std::string& secret, const Value& policy,
                           Findings& findings) {
   const std::size_t slash = secret.find('/');
@@ -61,8 +67,8 @@ bool GrantsCloudProvider(const Survey& survey, const std::string& provider, cons
   return true;
 }
 
-// The switch has no default, so that a new type of requirement does not compile until the plan
-// decides about it.
+// Returns true if the plan adds this requirement to the chart values here. The switch has no
+// default, so that a new type of requirement does not compile until the plan decides about it.
 bool IsGrantedByPlan(const Survey& survey, const Requirement& needed, const Value& policy,
                      Findings& findings) {
   switch (needed.type) {

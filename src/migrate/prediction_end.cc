@@ -1,3 +1,7 @@
+// Lists what would change at the last step of a migration. Until that step, the controllers of
+// Portcullis predict what Kyverno would do, and hold back the updates and deletions of generated
+// objects that it would not have made.
+
 #include "migrate/prediction_end.h"
 
 #include <algorithm>
@@ -24,6 +28,8 @@ std::string RuleTitle(const std::string& id) {
   return rule.empty() ? policy : policy + ", rule " + rule;
 }
 
+// Adds an effect for a held object: one whose update or deletion the controllers hold back until a
+// user acts. It adds nothing if `subject` is already listed.
 void AddHeld(const std::string& subject, const std::string& reason,
              const background::Remedy& remedy, std::vector<Effect>& out) {
   if (std::ranges::count(out, subject, &Effect::subject) != 0) return;

@@ -1,3 +1,6 @@
+// Checks that Helm, Flux and Argo CD cannot delete policies, their CRDs or other needed objects
+// when Kyverno is removed from a cluster and from Git.
+
 #include "migrate/protection.h"
 
 #include <algorithm>
@@ -104,7 +107,8 @@ base::Result<Value> ReadKept(background::ClusterClient& client, std::string_view
   return Value();
 }
 
-// Helm stores a release as JSON in gzip in base64, and a Secret adds another base64.
+// Decodes a Helm release from its Secret or ConfigMap. Helm stores a release as JSON in gzip in
+// base64, and a Secret adds another base64.
 base::Result<Value> DecodeRelease(const Value& record, bool is_secret, base::Arena& arena) {
   constexpr std::size_t kLargestRelease = std::size_t{256} << 20;
   PC_ASSIGN(std::string text, go::Base64Decode(MapAt(record, "data").StringAt("release")));
@@ -228,8 +232,9 @@ base::Result<void> CheckFlux(background::ClusterClient& client, const std::strin
   });
 }
 
-// Argo CD runs a chart's deletion hooks before it lets an Application go, and marks that with
-// finalizers. Kyverno's hooks cannot run after uninstall.sh, which deletes their service account.
+// Returns advice on removing an Argo CD Application that deploys Kyverno. Argo CD runs a chart's
+// deletion hooks before it lets an Application go, and marks that with finalizers. Kyverno's hooks
+// cannot run after uninstall.sh, which deletes their service account.
 std::string RemovalAdvice(const Value& application) {
   const std::span<const Value> finalizers =
       doc::Items(MapAt(application, "metadata"), "finalizers");

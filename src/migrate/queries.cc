@@ -1,3 +1,6 @@
+// Scans the PromQL of alerts and dashboards for metrics and label matchers that only Kyverno
+// provides, and that would find no data after a migration to Portcullis.
+
 #include "migrate/queries.h"
 
 #include <algorithm>

@@ -7,6 +7,7 @@
 namespace portcullis::migrate {
 namespace {
 
+// Returns true if the query would lose its data once Kyverno is gone.
 bool GoesBlind(std::string_view query) {
   return !MissingIn(query, {"kyverno-admission-controller", "kyverno-svc-metrics"}, {"sec", "gate"})
               .empty();

@@ -1,3 +1,6 @@
+// Compares the results that Portcullis finds in a scan with those in the cluster's existing policy
+// reports, object by object and rule by rule.
+
 #include "migrate/report_comparison.h"
 
 #include <algorithm>
@@ -107,6 +110,7 @@ void ReportComparison::Finish() {
   stored_.clear();
 }
 
+// Returns true for a difference that is expected, and so is not reported.
 bool ReportComparison::IsNoise(const Difference& difference) const {
   if (difference.policy == nullptr) return false;
   const auto is_skip = [](const std::set<std::string>& outcomes) {

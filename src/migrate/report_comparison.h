@@ -43,7 +43,7 @@ class ReportComparison {
   };
   struct Options {
     controllers::Tuning tuning = {};
-    // Whether the catalog has all policies of the cluster. A reported result of any other policy
+    // True if the catalog has all policies of the cluster. A reported result of any other policy
     // then counts as a difference.
     bool has_all_policies = true;
     // Returns whether the object with this namespace and name is compared.

@@ -1,4 +1,5 @@
-// Implements the part of differences.h that is about Kyverno's flags, ConfigMap and accounts.
+// Reports where Kyverno's version, flags, ConfigMap and service accounts would make a cluster
+// behave differently under Portcullis. It implements a part of differences.h.
 
 #include <algorithm>
 #include <string>

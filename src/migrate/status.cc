@@ -1,3 +1,6 @@
+// Reads from a cluster how far a migration from Kyverno has got: which engine enforces policies,
+// and which runs controllers. From that it derives the next step, and why a step is not yet safe.
+
 #include "migrate/status.h"
 
 #include <algorithm>
@@ -217,6 +220,7 @@ class StatusReader {
     return {};
   }
 
+  // Finds out whether keep-policies.yaml, a ValidatingAdmissionPolicy and its binding, is applied.
   base::Result<void> ReadPolicyGuard() {
     out_.keeps_policies = true;
     for (const std::string plural :
@@ -262,7 +266,7 @@ class StatusReader {
   const Portcullis& portcullis_;
   base::Arena arena_;
   bool has_kyverno_webhooks_ = false;
-  // Whether some Pod or Deployment has controllers, but no --pause-controllers.
+  // True if some Pod or Deployment has controllers, but no --pause-controllers.
   bool lacks_pause_flag_ = false;
   Status out_;
 };

@@ -47,37 +47,38 @@ std::string CommitOf(Step step);
 struct Status {
   bool has_kyverno = false;
   std::vector<std::string> kyverno_enforces;
-  // It is empty if Kyverno has no Pods and no webhooks.
+  // The reasons why Kyverno does not count as stopped. It is empty if Kyverno has no Pods and no
+  // webhooks.
   std::vector<std::string> kyverno_is_stopped;
   bool kyverno_runs_controllers = false;
-  // Whether a cut-over has stopped one of Kyverno's controllers.
+  // True if the migration has stopped one of Kyverno's controllers.
   bool kyverno_lacks_controllers = false;
   bool kyverno_has_dead_webhooks = false;
-  // Whether Kyverno's webhook would deny the objects that the controllers of Portcullis generate
+  // True if Kyverno's webhook would deny the objects that the controllers of Portcullis generate
   // during a rollback.
   bool kyverno_protects_labels = false;
-  // Whether a rollback has told Kyverno's webhook to trust the controllers of Portcullis in place
+  // True if a rollback has told Kyverno's webhook to trust the controllers of Portcullis in place
   // of Kyverno's background controller.
   bool kyverno_trusts_portcullis = false;
   std::size_t pending_requests = 0;
-  // It has a reason while Kyverno is deleting the objects of a removed rule, because Portcullis
-  // does not know that rule and could not finish the work.
+  // This list has a reason while Kyverno is deleting the objects of a removed rule. Kyverno must
+  // not be stopped then, because Portcullis does not know that rule and could not finish the work.
   std::vector<std::string> kyverno_may_stop;
 
   bool has_portcullis = false;
   bool observes = false;
   std::vector<std::string> portcullis_is_ready;
   std::vector<std::string> portcullis_enforces;
-  // Paused controllers count too, and so do Pods that are still stopping.
+  // True if Portcullis has controllers, even if they are paused or their Pods are still stopping.
   bool has_controllers = false;
   bool has_leader = false;
-  // Whether the webhook leaves the controllers to a Deployment that is missing.
+  // True if the webhook leaves the controllers to a Deployment that is missing.
   bool lacks_worker = false;
   bool is_paused = false;
-  // Whether the controllers of Portcullis wait because those of Kyverno run.
+  // True if the controllers of Portcullis wait because those of Kyverno run.
   bool waits_for_kyverno = false;
   bool keeps_policies = false;  // keep-policies.yaml is applied
-  // Whether the release has the chart value predictKyverno: true. The plans of earlier releases
+  // True if the release has the chart value predictKyverno: true. The plans of earlier releases
   // lack that value and the step that ends it.
   bool plans_to_stop_predicting = false;
   // Once Kyverno is uninstalled, this says which of its CRDs a GitOps tool could prune.

@@ -1,3 +1,7 @@
+// Reads from a cluster what `migrate plan` must know about Kyverno (the survey): its ConfigMap,
+// service accounts, RBAC and exceptions. It also maps Kyverno's flags to the controllers and report
+// settings of Portcullis.
+
 #include "migrate/survey.h"
 
 #include <algorithm>
@@ -8,6 +12,8 @@
 namespace portcullis::migrate {
 namespace {
 
+// Returns the namespaces from which Portcullis should apply PolicyExceptions, given the flags of
+// Kyverno's admission controller.
 std::vector<std::string> ExceptionNamespacesOf(const Program& admission,
                                                const std::vector<ExceptionPlace>& exceptions) {
   if (!admission.Switch("enablePolicyException", false)) return {};
@@ -46,8 +52,8 @@ base::Result<void> Survey::Read() {
     if (!account.is_null()) accounts.push_back(account);
   }
   PC_TRY(grants.Read(client));
-  // Once Kyverno's roles are deleted, a new plan would replace good values with empty ones, because
-  // it grants only what Kyverno may do.
+  // Refuse to plan once Kyverno's roles are deleted. A plan grants only what Kyverno may do, so a
+  // new one would replace good values with empty ones.
   if (kyverno.admission().replicas() == 0 &&
       !grants.Allows(Component::kAdmission, {"watch", "", "namespaces"}))
     return base::Error(

@@ -1,3 +1,6 @@
+// Finds the policies that would see `{{ }}` in a ConfigMap's values (templates) as plain text under
+// Portcullis, although Kyverno fills those variables in.
+
 #include "migrate/template_readers.h"
 
 #include <algorithm>
@@ -18,6 +21,8 @@ bool ReadsTemplateAsText(const doc::Value& rule, std::string_view entry, const d
   });
 }
 
+// Returns true if the policy reads the ConfigMap, and Portcullis fills in the `{{ }}` variables of
+// the values that it reads.
 bool FillsAllTemplatesOf(const doc::Value& config_map, const doc::Value& policy) {
   const std::vector<std::string_view> names = model::TemplateEntryNames(policy);
   if (names.empty()) return false;

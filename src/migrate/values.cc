@@ -1,3 +1,6 @@
+// Chooses the Helm values that give Portcullis the settings of an existing Kyverno installation,
+// and checks that an installed Portcullis has the values that the policies need.
+
 #include "migrate/values.h"
 
 #include <algorithm>
@@ -230,6 +233,7 @@ class ValueChooser {
     return out;
   }
 
+  // Returns Kyverno's environment variables for proxies and key management services, for extraEnv.
   Value CarriedVariables() {
     doc::ListBuilder out;
     for (const Value& variable : doc::Items(admission_.container(), "env")) {
@@ -245,6 +249,7 @@ class ValueChooser {
     return UnlessEmpty(out.Build(arena_));
   }
 
+  // Returns the annotations that give Kyverno's service accounts an AWS, Google or Azure identity.
   Value CloudIdentity() {
     doc::MapBuilder out;
     for (const Value& account : survey_.accounts) {

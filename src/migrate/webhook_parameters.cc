@@ -1,5 +1,5 @@
-// Implements the part of differences.h that is about policies which read Kyverno's webhook
-// configurations.
+// Reports the bindings of native policies whose parameter is one of Kyverno's webhook
+// configurations, because a migration deletes those. It implements a part of differences.h.
 
 #include <algorithm>
 #include <string>

@@ -1,3 +1,6 @@
+// Warns of mistakes in a PolicyException that show only together with its policies, such as a field
+// that none of their kinds has. `Members` describes the fields that a value may have.
+
 #include "mistakes/exception_mistakes.h"
 
 #include <algorithm>

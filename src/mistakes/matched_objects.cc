@@ -1,3 +1,6 @@
+// Finds the schemas of the kinds that a policy matches, so that its expressions can be checked for
+// unknown fields. `Members` describes the fields that a value may have.
+
 #include "mistakes/matched_objects.h"
 
 #include <algorithm>

@@ -4,7 +4,7 @@
 // Finds where a policy's expressions read a field of `oldObject` on CREATE, or of `object` on
 // DELETE. Those objects are null then. The class evaluates each expression as far as the operation
 // alone decides it. If it cannot decide a test of the operation or of the null object, it assumes
-// that the test guards the read. It is not thread-safe.
+// that the test is a guard, which keeps the read from running. It is not thread-safe.
 
 #include <cstdint>
 #include <map>

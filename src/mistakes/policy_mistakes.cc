@@ -1,3 +1,5 @@
+// Warns of common mistakes in a policy that loads, but does not do what its author meant.
+
 #include "mistakes/policy_mistakes.h"
 
 #include <algorithm>
@@ -267,6 +269,7 @@ class MistakeFinder {
     NullObject(part, Operation::kDelete, "object");
   }
 
+  // Returns the text of each `{{ }}` variable (a hole) in `text` that has a valid expression.
   std::vector<std::string> HolesOf(std::string_view text) {
     const variables::Template compiled = Compiled(text);
     std::vector<std::string> out;
@@ -316,6 +319,7 @@ class MistakeFinder {
                 ast.node(id).position}});
   }
 
+  // Warns if an expression reads a field of the variable `absent`, which is null on `operation`.
   void NullObject(const CelPart& part, Operation operation, std::string_view absent) {
     if ((part.operations & BitOf(operation)) == 0) return;
     const std::string name(match::OperationName(operation));

@@ -1,3 +1,6 @@
+// Warns of a classic policy's condition that reads a boolean as `FIELD || DEFAULT`. JMESPath's `||`
+// replaces `false` as well as an absent field, so `runAsNonRoot: false` would get the default.
+
 #include "mistakes/replaced_false.h"
 
 #include <algorithm>
@@ -67,6 +70,8 @@ class ReplacedFalseFinder {
     }
   }
 
+  // Warns if the condition's `key` or `value` has a `||` default that gives another result than
+  // `false` would.
   void CheckSide(const Value& condition, pattern::Operator operation, bool is_key) {
     const char* field = is_key ? "key" : "value";
     const Value side = doc::FieldAt(condition, field);

@@ -1,3 +1,6 @@
+// Warns when an update of a trigger, or an edit of a policy, would replace generated random values
+// such as passwords. It also warns of the risks of rules that depend on who sent the request.
+
 #include "mistakes/replaced_values.h"
 
 #include <algorithm>
@@ -93,6 +96,7 @@ bool GeneratesInsideTrigger(const analysis::Rule& rule) {
          });
 }
 
+// Returns the hint for a synchronized rule that should not match UPDATE.
 std::string AdviceAgainstUpdates(const analysis::Rule& rule) {
   const bool has_passwords = KindsWithValues::Of(rule).secrets;
   if (IsClassicRule(rule)) {

@@ -1,3 +1,6 @@
+// Warns of a label selector that can never match a subresource such as `pods/exec`, because such a
+// request does not carry the labels of its parent object.
+
 #include "mistakes/subresource_selectors.h"
 
 #include <algorithm>
@@ -23,6 +26,7 @@ bool IsConnection(std::string_view subresource) {
          subresource == "proxy";
 }
 
+// Returns true if a request for this subresource holds an object without its parent's labels.
 bool LacksLabelsOfParent(std::string_view subresource) {
   return IsConnection(subresource) || subresource == "eviction" || subresource == "scale" ||
          subresource == "binding" || subresource == "token";

@@ -1,3 +1,7 @@
+// Combines values while a classic policy is translated to CEL. Such a value is a list of cases:
+// each is one thing that it can be (a CEL expression, null, missing or an error), with the CEL
+// condition under which that happens.
+
 #include "convert/language/cases.h"
 
 #include <algorithm>
@@ -7,6 +11,7 @@
 namespace portcullis::convert {
 namespace {
 
+// Returns what is known about a value that may have either shape.
 Shape CommonShape(const Shape& a, const Shape& b) {
   Shape out = Shape::Of(a.type == b.type ? a.type : Type::kAny);
   const auto is_scalar = [](const Shape& s) {

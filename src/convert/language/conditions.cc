@@ -1,3 +1,7 @@
+// Translates the `{key, operator, value}` conditions of classic Kyverno rules into CEL. A Case
+// (cases.h) is one thing that an operand can be, such as a string or missing, with the CEL
+// condition under which that happens.
+
 #include "convert/language/conditions.h"
 
 #include <algorithm>
@@ -87,6 +91,7 @@ bool CanMatchQuantity(const std::string& pattern) {
   return pattern.find_first_not_of("*?+-.0123456789eEinumkKMGTP") == std::string::npos;
 }
 
+// Translates the operator Equals for a key that is a string.
 Expr EqualTexts(const Case& key, const Case& value) {
   if (IsNumber(value) || key.shape.is_duration || value.shape.is_duration)
     return ByDuration("==", key, value, Bool(false));
@@ -327,6 +332,7 @@ class Membership {
   Job& job_;
 };
 
+// Returns CEL that is true if the condition `key op value` holds.
 Expr Holds(Operator op, const Case& key, const Case& value, Job& job) {
   if (key.state != State::kValue || op == Operator::kNever) return Bool(false);
   if (key.is_constant() && (value.is_constant() || value.state == State::kNull)) {

@@ -1,5 +1,7 @@
-// Translates the entries of a classic rule's `context`: variables, and lookups through Kyverno's
-// CEL libraries. The results must agree with src/policy/kyverno/classic/context_entries.cc.
+// Translates the entries of a classic rule's `context` into CEL: variables, and lookups through
+// Kyverno's CEL libraries. `Cases` (cases.h) lists what a value can be, such as null or missing,
+// each with a CEL condition. The results must agree with
+// src/policy/kyverno/classic/context_entries.cc.
 
 #include <algorithm>
 
@@ -22,6 +24,7 @@ Cases Required(const Cases& value) {
   });
 }
 
+// Applies the `jmesPath` of a context entry's `source` to `data`, if it has one.
 Cases Queried(const Value& source, const Cases& data, const Scope& scope) {
   const std::string_view query = source.StringAt("jmesPath");
   if (query.empty()) return data;

@@ -1,3 +1,7 @@
+// Translates calls of JMESPath functions into CEL. `Cases` (cases.h) lists what a value can be,
+// such as null or missing, each with a CEL condition. A call without a CEL equivalent declines the
+// policy, which leaves it unconverted.
+
 #include "convert/language/functions.h"
 
 #include <algorithm>
@@ -212,6 +216,7 @@ Cases Now(const Arguments& /*a*/) {
   return Always(ToText(Call("time.truncate", {Call("time.now", {}), second})), Shape::OfName());
 }
 
+// Returns the duration from `start` to `end`.
 Cases Between(const Expr& start, const Expr& end) {
   Shape shape = Shape::Of(Type::kString);
   shape.is_duration = true;
@@ -363,6 +368,7 @@ bool IsInvalidTime(std::string_view function, std::size_t i, const Case& argumen
   return parsed && parsed->front().state == State::kError;
 }
 
+// Translates one call of the function `name`, with a single Case for each argument.
 Cases Apply(std::string_view name, const Cases& arguments, Job& job) {
   if (std::optional<Cases> known = Evaluated(name, arguments, job)) return *known;
   const auto* function = std::ranges::find(kFunctions, name, &Function::name);

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_CONVERT_LANGUAGE_FUNCTIONS_H_
 #define PORTCULLIS_CONVERT_LANGUAGE_FUNCTIONS_H_
 
-// Translates calls of JMESPath functions into CEL.
+// Translates calls of JMESPath functions into CEL. Arguments and results are `Cases` (cases.h): the
+// forms that a value can take, such as null or missing, each with a CEL condition.
 
 #include <string_view>
 #include <vector>

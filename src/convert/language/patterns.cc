@@ -1,3 +1,7 @@
+// Translates the `validate.pattern` of a classic Kyverno rule, with its anchors, into CEL
+// conditions for failing and for being skipped. `Cases` (cases.h) lists what a value can be, such
+// as null or missing, each with a CEL condition.
+
 #include "convert/language/patterns.h"
 
 #include <algorithm>

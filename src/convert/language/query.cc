@@ -1,5 +1,6 @@
-// Translates JMESPath and `{{ }}` from their syntax trees into CEL cases (cases.h). The results
-// must agree with src/jmespath/evaluator.cc and src/variables/render.cc.
+// Translates JMESPath and `{{ }}` into CEL. The result is `Cases` (cases.h): the forms that a value
+// can take, such as null or missing, each with a CEL condition. The results must agree with
+// src/jmespath/evaluator.cc and src/variables/render.cc.
 
 #include <algorithm>
 #include <limits>
@@ -22,8 +23,8 @@ using variables::Piece;
 // A "hole" is a `{{ }}` nested in an expression. While the outer expression is parsed, each hole is
 // replaced by a numbered name such as `__hole3__`.
 constexpr std::string_view kHoleMark = "__hole";
-// These suffixes mark a nested `{{ }}` that is a whole literal or a whole index. Policy text that
-// contains them is declined.
+// These suffixes mark a nested `{{ }}` that is a whole literal or a whole index. A policy whose own
+// text contains them is declined (left unconverted).
 constexpr std::string_view kLiteralHole = "x__holeLiteral";
 constexpr std::string_view kIndexHole = "x__holeIndex";
 // More cases than this would give an expression that nobody can read.
@@ -36,6 +37,7 @@ bool MaySpellHoleMark(std::string_view text) {
          text.find("\\u006") != text.npos;
 }
 
+// Returns the value of `one` without the condition under which it occurs.
 Cases Itself(const Case& one) {
   return one.state == State::kValue ? Always(one.value, one.shape) : Always(one.state);
 }
@@ -210,12 +212,14 @@ class QueryTranslator {
     return scope_.job().Decline(std::move(reason), Job::kRewriteExpression);
   }
 
+  // Translates `node` as applied to each case of `current`.
   Cases Below(const JmesNode& node, const Cases& current) {
     if (scope_.job().refusal()) return Always(State::kError);
     Cases out = Then(current, [&](const Case& one) { return Translate(node, one); });
     return out.size() > kMaxCases ? Decline("the expression has too many alternatives") : out;
   }
 
+  // Translates the child `i` of `node` as applied to `current`.
   Cases Part(const JmesNode& node, std::size_t i, const Case& current) {
     return Below(*node.children[i], Itself(current));
   }

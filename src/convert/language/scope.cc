@@ -1,3 +1,7 @@
+// Maps the variables of a classic Kyverno rule, such as `request` and its context entries, to CEL.
+// It also records why a policy is declined (left unconverted). `Cases` (cases.h) lists what a value
+// can be, such as null or missing, each with a CEL condition.
+
 #include "convert/language/scope.h"
 
 #include <algorithm>

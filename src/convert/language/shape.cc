@@ -1,4 +1,6 @@
-// Derives the Shape of a value and of its members from the schemas of the matched kinds.
+// Works out from the schemas of the matched kinds what is known about a field before any request
+// arrives: its type, and whether it can be missing, be null or hold wildcards. A Shape (cases.h)
+// stores most of that.
 
 #include <algorithm>
 
@@ -60,6 +62,7 @@ bool HoldsName(const Schema& parent, std::string_view field) {
          (field == "namespace" && type == "ObjectMeta") || (field == "kind" && type == "RoleRef");
 }
 
+// Returns true if the field holds labels or a label key, in which the API server forbids wildcards.
 bool HoldsLabels(const Schema& parent, std::string_view field) {
   constexpr std::string_view kFields[] = {"labels", "matchLabels", "nodeSelector", "selector"};
   return (parent.origin == schema::Origin::kBuiltin && IsListed(kFields, field)) ||

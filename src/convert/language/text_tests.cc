@@ -1,3 +1,6 @@
+// Writes CEL for the comparisons in classic Kyverno patterns and conditions: wildcards, quantities,
+// durations and ranges. A Case (cases.h) is a CEL value with what is known of its type.
+
 #include "convert/language/text_tests.h"
 
 #include <algorithm>

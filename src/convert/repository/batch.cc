@@ -1,3 +1,5 @@
+// Converts all classic policies that `convert` has read, on several threads, and reports progress.
+
 #include "convert/repository/batch.h"
 
 #include <chrono>

@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_CONVERT_REPOSITORY_CONFLICTS_H_
 #define PORTCULLIS_CONVERT_REPOSITORY_CONFLICTS_H_
 
-// Declines a correct translation if it conflicts with the other inputs: their patches, their CEL
-// policies, or earlier conversions (docs/convert.md, "What is declined"). This code is
-// single-threaded.
+// Declines (leaves unconverted) a correctly translated policy if it conflicts with the other
+// inputs: their patches, their CEL policies, or earlier conversions (docs/convert.md, "What is
+// declined"). This code is single-threaded.
 
 #include <map>
 #include <string>

@@ -1,3 +1,6 @@
+// Finds the patches and variables that Kustomize, Flux and Argo CD apply to classic policies when
+// they deploy them. `convert` needs these, because a patch would not reach the converted policy.
+
 #include "convert/repository/deployment.h"
 
 #include <algorithm>
@@ -53,6 +56,8 @@ bool FitsClassicObject(const project::PatchFields& patch, const input::Document&
           patch.target.StringAt("name") == object.name());
 }
 
+// Returns true if the patched field only names the policy, or is a label or annotation that does
+// not change its behaviour.
 bool OnlyLabelsPolicy(const project::PatchedField& field) {
   const std::string& path = field.pointer;
   return path == "/apiVersion" || path == "/kind" || path == "/metadata/name" ||

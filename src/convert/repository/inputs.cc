@@ -1,3 +1,6 @@
+// Reads the files and directories given to `convert`, and sorts their documents into classic
+// policies, exceptions, CRDs, Kyverno tests, deployment settings and existing CEL policies.
+
 #include "convert/repository/inputs.h"
 
 #include <algorithm>
@@ -42,12 +45,14 @@ bool IsOfClassicApi(const doc::Value& object) {
          (kind.ends_with("Policy") || kind == "PolicyException" || kind.ends_with("PolicyList"));
 }
 
+// Returns true if the object is in one of the API groups that `convert` writes.
 bool IsOfTargetApi(const doc::Value& object) {
   const std::string_view version = object.StringAt("apiVersion");
   return version.starts_with("policies.kyverno.io/") ||
          version.starts_with("admissionregistration.k8s.io/");
 }
 
+// Returns the key under which two new or existing policies count as the same object in a cluster.
 std::string KeyOfTarget(const input::Document& document) {
   const policy::PolicyKind* kind = policy::FindPolicyKind(document.kind);
   if (kind != nullptr ? !kind->namespaced : document.kind != "PolicyException")

@@ -1,3 +1,6 @@
+// Writes the files of `convert -o`. It writes none if one would overwrite an input, or, without
+// --force, a file with other contents.
+
 #include "convert/repository/output.h"
 
 #include "base/output_file.h"

@@ -1,3 +1,6 @@
+// Translates the conditions on an image's attestations, in a classic `verifyImages` rule, into CEL
+// for an ImageValidatingPolicy. To decline a policy is to leave it unconverted.
+
 #include "convert/rules/attestations.h"
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 
 // Edits the CEL expressions that a classic rule already contains. Such a rule fails if an
 // expression reads a missing field. A CEL policy reports an error instead, which an Audit policy
-// does not count as a violation, so guards are added. The functions are pure.
+// does not count as a violation, so has() tests (guards) are added. The functions are pure.
 
 #include <functional>
 #include <set>

@@ -1,5 +1,6 @@
-// Translates the checks of a `validate` rule. The results must agree with
-// src/policy/kyverno/classic/validate.cc.
+// Translates the `pattern`, `anyPattern`, `deny` or `foreach` of a `validate` rule into CEL that is
+// true when the rule fails. `Cases` (cases.h) lists what a value can be, such as null, each with a
+// CEL condition. The results must agree with src/policy/kyverno/classic/validate.cc.
 
 #include "convert/rules/checks.h"
 
@@ -18,8 +19,9 @@ namespace {
 
 using doc::Value;
 
-// Translates a message, or returns null if that is not possible. The policy is still converted
-// then, because a message never affects the result.
+// Translates a message into CEL that joins its text with the value of each `{{ }}`, printed as a
+// string by Spliced(). Returns null if that is not possible. The policy is still converted then,
+// because a message never affects the result.
 Expr MessageOf(std::string_view text, const Scope& scope) {
   std::optional<base::Error>& refusal = scope.job().refusal();
   if (refusal) return nullptr;
@@ -58,6 +60,7 @@ Expr DenialMessage(const Value& deny, std::string_view text, const Scope& scope)
   return out;
 }
 
+// Translates a `pattern` or `anyPattern`. `subject` is the object or list element that it checks.
 Check PatternCheck(const model::Check& owner, const Cases& subject, const Scope& scope) {
   const bool is_any = owner.form == model::Check::Form::kAnyPattern;
   const model::Field& field = is_any ? owner.any_pattern : owner.pattern;
@@ -103,6 +106,7 @@ Expr EndsAtFailure(const Case& list, const Case& item, const Expr& applies,
               Index(Loop("map", ends, item.value, FailsFirst(checks)), Int(0), Type::kBool)});
 }
 
+// Translates one entry of `foreach`. `text` is the rule's message.
 std::vector<Check> LoopChecks(const model::Check& owner, const Cases& subject,
                               std::string_view text, const Scope& outer) {
   const Value& loop = owner.value;

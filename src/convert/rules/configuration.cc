@@ -1,3 +1,6 @@
+// Writes a classic strategic merge patch as the ApplyConfiguration of a MutatingPolicy, such as
+// `Object{spec: Object.spec{hostPID: false}}`, and decides when that form can be used.
+
 #include "convert/rules/configuration.h"
 
 #include <algorithm>
@@ -9,6 +12,7 @@ namespace {
 
 constexpr std::string_view kRootType = "Object";
 
+// Returns true if the value is a map, or contains a struct such as `Object.spec{}`.
 bool IsNested(const Expr& value) {
   return Contains(value, [](const Expr& e) { return e->op == Op::kStruct; }) ||
          value->op == Op::kMap;
@@ -30,6 +34,7 @@ Expr WithValuesNamed(const Expr& part, int stage) {
   return Struct(part->text, std::move(args));
 }
 
+// Renames the struct types in `part` so that they start with `type` in place of `Object`.
 Expr WithTypesBelow(const Expr& part, const std::string& type) {
   if (part->op != Op::kStruct) return part;
   Exprs args;
@@ -37,6 +42,7 @@ Expr WithTypesBelow(const Expr& part, const std::string& type) {
   return Struct(type + part->text.substr(kRootType.size()), std::move(args));
 }
 
+// Nests an ApplyConfiguration under `path`, such as `spec.template`. `type` names the outer struct.
 Expr MovedTo(const Expr& configuration, std::span<const std::string_view> path,
              const std::string& type) {
   if (path.empty()) return WithTypesBelow(configuration, type);

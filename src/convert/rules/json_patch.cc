@@ -1,3 +1,7 @@
+// Translates the `patchesJson6902` of a classic Kyverno rule into CEL that builds JSONPatch
+// operations. `Cases` (cases.h) lists what a value can be, such as null or missing, each with a CEL
+// condition. To decline a policy is to leave it unconverted.
+
 #include <algorithm>
 
 #include "convert/language/patterns.h"
@@ -90,6 +94,7 @@ class JsonPatchTranslator {
   Patch Take() { return std::move(out_); }
 
  private:
+  // Translates one step of a JSON pointer into a list index or a map key.
   Expr KeyOf(const std::string& token) const {
     std::int64_t index = 0;
     if (go::ParseInt(token, index) == go::NumberStatus::kOk) return Int(index);
@@ -129,6 +134,7 @@ class JsonPatchTranslator {
     written_[path->key] = value;
   }
 
+  // Returns the member or list item `key` of `value`, which is null if it is missing.
   Cases Step(const Cases& value, const Expr& key) {
     is_item_ = key->type == Type::kInt;
     if (key->op == Op::kInt && key->number < 0)

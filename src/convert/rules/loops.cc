@@ -1,3 +1,6 @@
+// Translates the list and the preconditions of a classic rule's `foreach` into CEL. `Cases`
+// (cases.h) lists what a value can be, such as null or missing, each with a CEL condition.
+
 #include "convert/rules/loops.h"
 
 #include "convert/language/conditions.h"

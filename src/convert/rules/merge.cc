@@ -1,3 +1,7 @@
+// Translates the `patchStrategicMerge` of a classic Kyverno rule, with its anchors, into CEL:
+// JSONPatch operations and, where possible, an ApplyConfiguration. `Cases` (cases.h) lists what a
+// value can be, such as null or missing, each with a CEL condition.
+
 #include <algorithm>
 #include <iterator>
 
@@ -34,6 +38,8 @@ bool HasAnyAnchor(const Value& patch) {
   return HasAnchor(patch, {Anchor::kCondition, Anchor::kGlobal, Anchor::kAddIfMissing});
 }
 
+// Makes `name` a condition in the list items that contain anchors (see
+// pattern::WithNameAsCondition).
 Value WithNamesAsConditions(const Value& patch, base::Arena& arena) {
   if (!HasAnyAnchor(patch)) return patch;
   if (patch.is_list()) {
@@ -240,6 +246,8 @@ class MergeTranslator {
             Below(site.path, key), site.place.Member(name), site.type + "." + std::string(name)};
   }
 
+  // Returns CEL that is true if the value at `site` meets `wanted`, the pattern of a conditional or
+  // global anchor.
   Expr Holds(const Value& wanted, const Site& site) const {
     if (HasAnchor(wanted, {Anchor::kAddIfMissing})) return site.is_present();
     if (wanted.is_null()) return Bool(false);

@@ -167,8 +167,8 @@ class MutationWriter {
 
   int stage() const { return static_cast<int>(mutations_.size()); }
 
-  // Adds the mutations for one classic `mutate` block. `changed` holds the resources that it
-  // mutates.
+  // Adds the mutations for one classic `mutate` block. They apply only if the CEL condition `guard`
+  // is true. `changed` holds the resources that the block mutates.
   void Add(const model::Change& mutate, Expr guard, const Selection& changed,
            const Setting& setting) {
     const Job::Place place(job_, "mutate");
@@ -227,6 +227,8 @@ class MutationWriter {
   std::vector<Value> mutations_;
 };
 
+// Returns CEL that gives the result of the preconditions, or raises an error if they cannot be
+// evaluated.
 Expr AsGuard(const Verdict& preconditions) {
   return FailingIf(preconditions.error, preconditions.holds);
 }

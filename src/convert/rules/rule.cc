@@ -1,3 +1,7 @@
+// Prepares the rules of a classic policy for conversion to CEL: the resources and operations that
+// each matches, its variables, and the conditions under which it applies. Where possible, a Pod
+// rule is joined with the rules that autogen derives from it for Pod controllers.
+
 #include "convert/rules/rule.h"
 
 #include <algorithm>
@@ -61,6 +65,7 @@ bool IsMovedWhole(const model::Rule& written, const model::Rule& generated) {
          });
 }
 
+// Returns the resources and operations for which Kyverno would evaluate the rule.
 Selection SelectionOf(const autogen::ComputedRule& computed, Job& job) {
   const Value& rule = computed.rule;
   const Job::Place place(job, "match");
@@ -90,6 +95,8 @@ Selection SelectionOf(const autogen::ComputedRule& computed, Job& job) {
   return out;
 }
 
+// Describes `object` as if it were a Pod whose `spec` and `metadata` come from `pod`, which is the
+// Pod itself or the Pod template of a controller.
 Cases WithTemplate(const Expr& object, const Expr& pod, const Job& job) {
   Resource resource;
   resource.known = job.types().FindKind("v1", "Pod");

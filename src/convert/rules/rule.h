@@ -38,7 +38,7 @@ struct Source {
   bool checks_one_attestation = false;
   // True if the conversion differed from the original without `reinvocationPolicy: IfNeeded`.
   bool needs_reinvocation = false;
-  // The fields that the policy's own CEL reads without a guard, although they may be missing.
+  // The fields that the policy's own CEL reads without a has() test, although they may be missing.
   std::set<std::string> absent_fields;
 };
 

@@ -1,3 +1,6 @@
+// Translates the `match` and `exclude` of a classic Kyverno rule into the `resourceRules` of a CEL
+// policy, and into a CEL condition for the rest, such as names, labels and subjects.
+
 #include "convert/rules/selection.h"
 
 #include <algorithm>
@@ -18,6 +21,7 @@ using base::WildcardMatch;
 using doc::Value;
 using policy::kyverno::classic::KindPattern;
 
+// The filters of a `match` or `exclude` block. `needs_all` is true for `all`, and false for `any`.
 struct Filters {
   std::vector<Value> all;
   bool needs_all = false;
@@ -56,6 +60,8 @@ Expr RequestPart(std::string_view owner, std::string_view name) {
   return Select(Select(Name("request"), owner), name, false, Type::kString);
 }
 
+// Returns CEL that is true if the map has an entry that matches `key` and `value`, both of which
+// may have wildcards.
 Expr HasPair(const Expr& map, std::string_view key, std::string_view value) {
   if (!base::HasWildcard(key)) {
     const Expr member = Select(map, key, true, Type::kString);

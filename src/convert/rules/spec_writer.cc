@@ -1,3 +1,6 @@
+// Assembles the `spec` of a policy that `convert` writes: it prints the CEL expressions, declares
+// their variables, and adds the match conditions and the fields that all kinds share.
+
 #include "convert/rules/spec_writer.h"
 
 #include <algorithm>
@@ -17,7 +20,8 @@ namespace {
 
 using doc::Value;
 
-// A longer expression would be too hard to maintain, so its policy is declined.
+// The limit on the length of an expression. A longer one would be too hard to maintain, so its
+// policy is declined (left unconverted).
 constexpr std::size_t kLongestExpression = 20'000;
 // A patch has a higher length limit than other expressions. It is a plain list of steps, and
 // injecting several containers needs many. CEL itself accepts 100,000 characters.
@@ -39,6 +43,7 @@ Expr ForOperations(const Expr& e, const std::vector<std::string>& operations) {
   return MapArgs(e, [&](const Expr& arg) { return ForOperations(arg, operations); });
 }
 
+// Replaces each `variables.NAME` in `e` with its definition.
 Expr Inlined(const Expr& e) {
   return e->op == Op::kVariable ? Inlined(e->args[0]) : MapArgs(e, Inlined);
 }
@@ -86,6 +91,7 @@ Expr WithSubjectsBound(const Expr& condition) {
   return out;
 }
 
+// Returns true if `e` uses the identifier `name`, such as `object`.
 bool Names(const Expr& e, std::string_view name) {
   return Contains(e, [&](const Expr& x) { return Is(x, Op::kName, name); });
 }
@@ -100,8 +106,8 @@ bool NeedsEngine(const Expr& e) {
 }
 
 // Returns true if the condition compiles in the newest supported Kubernetes, but not in the oldest.
-// An API server that lacks a function in a match condition rejects Kyverno's whole webhook
-// configuration.
+// Kyverno copies match conditions into its webhooks, and expects the API server to have their
+// functions. A server that lacks one rejects Kyverno's whole webhook configuration.
 bool IsTooNewForWebhooks(const Expr& condition) {
   const std::string text = Print(Inlined(condition));
   const auto compiles_in = [&text](int kubernetes) {

@@ -1,5 +1,6 @@
-// Converts a `validate` rule into a ValidatingPolicy, or into two if its action depends on the
-// namespace.
+// Converts a classic `validate` rule into a ValidatingPolicy, or into two if its action depends on
+// the namespace. To decline a policy is to leave it unconverted. A `guard` is the part of the
+// rule's CEL condition for applying that could not become a match condition.
 
 #include <algorithm>
 #include <utility>
@@ -67,8 +68,8 @@ bool MayHaveAnyType(Cases value, std::string_view path) {
   return false;
 }
 
-// Returns true if `e` parses a duration, JSON or YAML at run time. No guard can rule out an error
-// there: a duration may overflow, and a parsed value may have any type.
+// Returns true if `e` parses a duration, JSON or YAML at run time. No earlier test can rule out an
+// error there: a duration may overflow, and a parsed value may have any type.
 bool ParsesUncheckedText(const Expr& e) {
   const bool parses = Is(e, Op::kCall, "duration") || Is(e, Op::kCall, "json.unmarshal") ||
                       Is(e, Op::kCall, "yaml.parse");
@@ -171,6 +172,7 @@ class ValidateConverter {
            analysis::ClassicRule(source_.document, rule_.body).reads.contains("request/operation");
   }
 
+  // Returns true if the rule enforces, but admits updates of objects that already violate it.
   bool Tolerates() const { return DeclaresEnforce(rule_, source_) && ToleratesIfEnforced(); }
 
   bool ToleratesIfEnforced() const {

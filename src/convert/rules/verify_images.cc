@@ -1,4 +1,5 @@
-// Each entry of `verifyImages` becomes an ImageValidatingPolicy.
+// Converts each entry of a classic rule's `verifyImages` into an ImageValidatingPolicy, or into two
+// if its action depends on the namespace. To decline a policy is to leave it unconverted.
 
 #include <algorithm>
 
@@ -35,6 +36,7 @@ bool IsSameAsGlob(const std::string& pattern) {
           pattern.find_first_of(":@[]{}\\?", slash) == std::string::npos);
 }
 
+// Returns CEL that is true if the image matches one of a classic rule's `patterns`.
 Expr IsImageAmong(const Expr& image, const std::vector<std::string>& patterns, bool also_by_tag) {
   if (std::ranges::all_of(patterns, IsSameAsGlob)) return MatchesAnyWildcard(image, patterns);
   Exprs names{ImagePart(image, "reference")};
@@ -199,6 +201,8 @@ class ImageEntryConverter {
     return doc::SetAt(arena_, attestor, path, out.Build(arena_)).value();
   }
 
+  // Names an attestor, and adapts it to an ImageValidatingPolicy. Declines the policy if the
+  // attestor cannot be expressed there.
   Value Finished(Value attestor) {
     const Value key = MapAt(MapAt(attestor, "cosign"), "key");
     if (HasVariables(doc::FieldAt(key, "kms"))) {

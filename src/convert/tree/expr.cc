@@ -1,5 +1,5 @@
-// Implements nodes, constants, and operations on whole trees. The builders that fold constants are
-// in fold.cc.
+// Implements the syntax tree of the CEL that `convert` writes: its nodes, constants, and operations
+// on whole trees. The builders that fold constants are in fold.cc.
 
 #include "convert/tree/expr.h"
 
@@ -43,6 +43,7 @@ void Anonymize(std::string& key, const Expr& local, const std::string& place) {
     key.replace(at, local->key.size(), place);
 }
 
+// Returns true if the node's `args` are its operands, and not the definitions of variables.
 bool HasOwnParts(const Expr& e) { return e->op != Op::kVariable && e->op != Op::kVerbatim; }
 
 }  // namespace

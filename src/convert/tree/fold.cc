@@ -1,5 +1,5 @@
-// Implements the builders of expr.h that fold constants. Each looks only at one node and its direct
-// operands.
+// Builds the operators and calls of the CEL that `convert` writes (expr.h), and folds constants on
+// the way: `true && x` becomes `x`. Each builder looks only at one node and its direct operands.
 
 #include <algorithm>
 
@@ -12,6 +12,7 @@
 namespace portcullis::convert {
 namespace {
 
+// Makes a node without folding it.
 Expr Plain(Op op, std::string_view text, Exprs args, Type type) {
   Node node;
   node.op = op;
@@ -34,6 +35,7 @@ bool OrderHolds(std::string_view op, std::int64_t a, std::int64_t b) {
   return op == "<" ? a < b : op == "<=" ? a <= b : op == ">" ? a > b : a >= b;
 }
 
+// Joins the operands with `&&` or `||`, folding constants and dropping duplicates.
 Expr Junction(Op op, const Exprs& operands) {
   const bool neutral = op == Op::kAnd;
   Exprs kept;
@@ -106,8 +108,8 @@ Expr FoldEmptiness(std::string_view op, const Expr& a, const Expr& b) {
   return Plain(Op::kBinary, some ? "!=" : "==", {a, Int(0)}, Type::kBool);
 }
 
-// Rewrites `'a' in map` as `has(map.a)`, the form in which the simplifier recognises guards.
-// Returns null if that is not possible.
+// Rewrites `'a' in map` as `has(map.a)`, the form in which the simplifier recognises a test that a
+// field exists. Returns null if that is not possible.
 Expr HasKey(const Expr& map, const Expr& key) {
   if (map->type != Type::kMap || (map->op != Op::kSelect && map->op != Op::kLocal) ||
       key->op != Op::kString || !IsIdentifier(key->text))

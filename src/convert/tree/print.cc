@@ -1,3 +1,6 @@
+// Prints the syntax tree of a converted expression (expr.h) as CEL text, with line breaks, and with
+// the `dyn()` and `.?` that CEL's type checker and missing fields require.
+
 #include "convert/tree/print.h"
 
 #include <algorithm>
@@ -88,6 +91,7 @@ bool AreUniform(const Exprs& values) {
 
 class Printer {
  public:
+  // Prints `e`, in parentheses if its precedence is lower than `least`.
   std::string Write(const Expr& e, int least = kLowest) {
     std::string text = Bare(e);
     if (PrecedenceOf(e) >= least) return text;
@@ -236,6 +240,7 @@ class Printer {
            (breaks || (e->type == Type::kList && last != left) ? "\n" : " ") + right;
   }
 
+  // Gives a loop variable a name that no enclosing loop uses, and returns that name.
   std::string Bind(const Expr& local) {
     const std::string wanted = IsIdentifier(local->text) ? local->text : "x";
     std::string name = wanted;
@@ -258,6 +263,7 @@ class Printer {
     return range + head + (Fits(last + head + body) ? " " + body : "\n" + Indented(body)) + ")";
   }
 
+  // Prints `e` without parentheses around it.
   std::string Bare(const Expr& e) {
     bool optional = false;
     switch (e->op) {

@@ -1,3 +1,7 @@
+// Shortens the CEL that `convert` writes without changing its value, mainly by removing tests that
+// the surrounding conditions already decide. A guard is a test such as `has(a.b)` that keeps
+// another operand from failing.
+
 #include "convert/tree/simplify.h"
 
 #include <algorithm>
@@ -5,6 +9,7 @@
 namespace portcullis::convert {
 namespace {
 
+// Returns true if `e` is an `&&` or an `||`.
 bool IsJunction(const Expr& e) { return e->op == Op::kAnd || e->op == Op::kOr; }
 Exprs OperandsOf(const Expr& e, Op op) { return e->op == op ? e->args : Exprs{e}; }
 Expr Joined(Op op, const Exprs& operands) { return op == Op::kAnd ? And(operands) : Or(operands); }
@@ -115,6 +120,7 @@ Expr Factored(const Expr& e) {
   return Joined(inner, common);
 }
 
+// Removes the tests in `e` that `facts` decide. With `drops_guards`, it also drops needless guards.
 Expr Reduce(const Expr& e, const Facts& facts, bool drops_guards);
 
 // Simplifies each operand of `&&` or `||` on the assumption that the other operands do not decide
@@ -290,6 +296,7 @@ Expr WithGuardsFirst(const Expr& e) {
   return Joined(e->op, args);
 }
 
+// Applies the rewrites of Tidy() once, from the leaves up.
 Expr Polish(const Expr& e) {
   Expr out = MapArgs(e, Polish);
   if (IsJunction(out)) out = JoinOperands(out);

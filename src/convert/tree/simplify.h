@@ -12,7 +12,7 @@ namespace portcullis::convert {
 // true.
 Expr Simplify(const Expr& e, const Expr& given = Bool(true));
 
-// Simplifies `e`, turns `has()` guards into `orValue`, and merges loops and comparisons. Call it as
+// Simplifies `e`, turns `has()` tests into `orValue`, and merges loops and comparisons. Call it as
 // the last step before printing.
 Expr Tidy(const Expr& e);
 

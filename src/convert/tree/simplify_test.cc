@@ -1,3 +1,6 @@
+// Tests the CEL simplifier and printer, in part by evaluating random conditions before and after
+// they are simplified.
+
 #include "convert/tree/simplify.h"
 
 #include "convert/cel_fixture.h"
