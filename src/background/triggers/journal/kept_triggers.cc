@@ -1,3 +1,6 @@
+// Stores failed or waiting work of generate and mutate-existing rules in the journal (the Secrets
+// in which the controllers store their state), so that the next leader can resume it.
+
 #include "background/triggers/journal/kept_triggers.h"
 
 #include <algorithm>
@@ -25,6 +28,7 @@ std::size_t KeptShardOf(const KeptTrigger& trigger) {
   return kKeptShards[PolicyKey::OfRule(trigger.rule).ns.empty() ? 0 : 1];
 }
 
+// Reads the unfinished work from the journal. A damaged entry is logged and skipped.
 base::Result<std::vector<KeptTrigger>> ReadKept(Environment& env) {
   std::vector<KeptTrigger> out;
   for (const std::size_t shard : kKeptShards) {
@@ -115,7 +119,8 @@ KeptTriggers::KeptTriggers(Environment& env, std::function<void(std::vector<Kept
 void KeptTriggers::Load() {
   jobs_.Run(&ReadKept, [this](const base::Result<std::vector<KeptTrigger>>& found) {
     env_.complaints.Tell("read the kept triggers", found.ok() ? "" : found.error().message);
-    // Newer requests must not overtake the kept ones, unless those stay unreadable.
+    // After a transient error, `loaded_` is not called yet, so that newer requests cannot overtake
+    // the stored ones. After any other error, the leader goes on without them.
     if (!found.ok() && IsTransient(found.error())) return load_.Start(250);
     if (!found.ok()) load_.Start(3000);
     std::vector<KeptTrigger> unknown;

@@ -1,3 +1,7 @@
+// Encodes the admission requests that the webhook stores in Secrets (the *journal*) for the leader,
+// which runs rules for them later. It also finds out a request's *fate*: whether the API server has
+// carried it out, or something has rejected it after our webhook.
+
 #include "background/triggers/journal/recorded_request.h"
 
 #include <algorithm>
@@ -42,9 +46,12 @@ bool IsScaledInstead(const match::AdmissionRequest& update, const Value& after) 
          std::ranges::any_of(doc::Items(MapAt(after, "metadata"), "managedFields"), is_of_scaling);
 }
 
-// Returns true if the object has more than the three fields that WithoutContent leaves.
+// Returns true if the object has more than `apiVersion`, `kind` and `metadata`, which means that
+// WithoutContent has not stripped it.
 bool HasContent(const Value& object) { return object.is_map() && object.size() > 3; }
 
+// Returns whether the API server has stored this UPDATE, has rejected it, or shows no result yet.
+// `stored` is the object as it was seen after the request.
 base::Result<Fate> FateOfUpdate(ClusterClient& client, const match::AdmissionRequest& request,
                                 const ObjectRef& ref, const Value& stored) {
   const std::string_view version = MetadataField(request.old_object, "resourceVersion");
@@ -56,8 +63,9 @@ base::Result<Fate> FateOfUpdate(ClusterClient& client, const match::AdmissionReq
   };
   const Value from = part(request.old_object);
   const Value to = part(request.object);
-  // Any later write would pass for an update whose changes the old object has already, such as a
-  // new empty map. Without the content of the old object, that cannot be ruled out.
+  // If the old object already seems to contain the update, as with a new empty map, any later write
+  // would make the update look successful. The object must then equal the requested one exactly.
+  // The same holds if the content of the old object was not recorded.
   const bool must_be_equal = IsAboutWholeObject(request) &&
                              (HasChanges(from, from, to) ||
                               (HasContent(request.object) && !HasContent(request.old_object)));
@@ -84,13 +92,15 @@ Value WithoutManagedFields(const Value& object, base::Arena& arena) {
              : WithMetadata(object, "managedFields", {}, arena);
 }
 
-// Returns only the type and metadata, which identify an old version and by which rules select it.
+// Returns only the object's type and metadata. They are enough to identify an old version, and for
+// rules to select it.
 Value WithoutContent(const Value& object, base::Arena& arena) {
   return MapWithoutUnset(arena, {{"apiVersion", object.StringAt("apiVersion")},
                                  {"kind", object.StringAt("kind")},
                                  {"metadata", MapAt(object, "metadata")}});
 }
 
+// Encodes the request as a journal entry, however large it is.
 JournalEntry WholeEntryFor(const match::AdmissionRequest& request,
                            std::span<const TriggerRule* const> rules, bool is_excluded) {
   base::Arena arena;
@@ -138,8 +148,9 @@ JournalEntry WholeEntryFor(const match::AdmissionRequest& request,
           PackEntry(text), is_excluded ? RequestSummary() : RequestSummary::Of(request)};
 }
 
-// An eviction is no DELETE, so the request that removes an evicted Pod is the first that rules see.
-// The API server asks about that request a second time, once it has set the grace period to zero.
+// Returns true if this DELETE finally removes an evicted Pod. It counts although the Pod is already
+// terminating: an eviction is no DELETE, so this is the first one that rules see. The API server
+// sends that request for review a second time, once it has set the grace period to zero.
 bool RemovesEvictedPod(const match::AdmissionRequest& request, base::Arena& arena) {
   const auto is_eviction = [](const Value& condition) {
     return condition.StringAt("type") == "DisruptionTarget" &&

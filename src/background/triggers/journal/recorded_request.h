@@ -37,7 +37,7 @@ struct JournalEntry {
   std::string key;
   // The request and the IDs of its rules, as gzipped JSON in base64.
   std::string packed;
-  // It is empty for an excluded user, whose request starts no rule in any case.
+  // The summary is empty for an excluded user, whose request starts no rule in any case.
   RequestSummary summary;
 };
 

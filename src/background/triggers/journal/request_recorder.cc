@@ -1,3 +1,7 @@
+// Writes admission requests from the webhook to the journal (the Secrets in which the controllers
+// store their state), where the leader picks them up. If a write fails and the request is admitted
+// anyway, it waits in an in-memory *backlog* for a retry.
+
 #include "background/triggers/journal/request_recorder.h"
 
 #include <algorithm>
@@ -11,6 +15,7 @@
 namespace portcullis::background {
 namespace {
 
+// The limits are in bytes, and the delay between retries is in milliseconds.
 constexpr std::size_t kMaxBacklogBytes = std::size_t{4} << 20;
 constexpr std::uint64_t kBacklogRetry = 500;
 constexpr std::size_t kOptionalBytes = kJournalShardBytes / 2;

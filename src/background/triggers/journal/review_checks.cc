@@ -1,3 +1,6 @@
+// Checks whether an admission review can have come from the API server, so that a forged one cannot
+// make a generate rule create, say, a RoleBinding for the forger.
+
 #include "background/triggers/journal/review_checks.h"
 
 #include <algorithm>
@@ -12,6 +15,8 @@ namespace {
 using doc::Value;
 using match::Operation;
 
+// Returns true if the request has exactly the objects that its operation calls for, such as only
+// `oldObject` for a DELETE. It is false for CONNECT, and for a subresource unless that is updated.
 bool HasObjectsOfItsOperation(const match::AdmissionRequest& request) {
   const Operation operation = request.operation;
   if (operation == Operation::kConnect ||

@@ -1,3 +1,7 @@
+// Keeps forged and outdated admission reviews from starting generate or mutate-existing rules.
+// Before a review is stored for the leader, its object is read from the API server and compared
+// with it, unless the sender is authenticated.
+
 #include "background/triggers/journal/review_screen.h"
 
 #include <algorithm>
@@ -28,6 +32,7 @@ bool NamesVersionOf(const match::AdmissionRequest& request,
   });
 }
 
+// Returns the message for the user when a request does not fit into the journal.
 std::string WhyTooLarge(const ReviewToRecord& review, const JournalEntry& entry) {
   const auto reader = std::ranges::find_if(review.rules, &TriggerRule::reads_old_content);
   const TriggerRule& blamed = reader == review.rules.end() ? *review.rules.front() : **reader;
@@ -100,7 +105,8 @@ void ReviewScreen::Identify(Place one) {
           : ResourceOfReview(request, *served, *one->review->catalog->snapshot().types);
   const bool is_unserved = resource != nullptr && resource->version != request.resource.version &&
                            !NamesVersionOf(request, one->review->rules);
-  // The CRD may have just begun to serve that version, so discovery gets until the deadline.
+  // If the request's version is not served, the CRD may have just begun to serve it. So discovery
+  // is repeated until shortly before the review's deadline.
   const bool is_last_attempt = uv_now(env_.loop()) + 2 * kReadRetryPause >= one->give_up_at;
   if (resource == nullptr || (is_unserved && !is_last_attempt)) {
     // An API server that has just started lacks its CRDs in discovery.
@@ -124,7 +130,8 @@ void ReviewScreen::Identify(Place one) {
 void ReviewScreen::Read(Place one) {
   std::size_t& reads = reads_[one->object.resource->name()];
   const bool repeats = one->call != 0;
-  // The silent read stays open if there is room, to keep its place in a busy API server's queue.
+  // A read that has got no answer is cancelled only if its repetition needs the slot. Otherwise it
+  // stays open, to keep its place in a busy API server's queue.
   if (repeats && reads == kMaxReadsOfResource) EndCall(*one, one->call);
   if (reads == kMaxReadsOfResource) return;
   ++reads;
@@ -180,14 +187,16 @@ void ReviewScreen::Compare(ReviewToRecord& review, const ApiResource& resource,
   match::AdmissionRequest& request = review.request;
   const bool is_creation = request.operation == match::Operation::kCreate;
   if (!PrecedesItsWrite(request, stored)) {
-    // The API server repeats the review of an update or deletion, but not that of a creation.
+    // An outdated review of a creation counts as lost, because no other will follow. For an update
+    // or deletion, the API server sends a new review.
     if (is_creation)
       recorder_.Lose(RequestSummary::Of(request),
                      "its object is already stored, so the review came late or was replayed");
     return Drop(review, DropReason::kOutdated);
   }
   if (is_creation) return Record(review);
-  // An object in another version can confirm only the metadata that no conversion changes.
+  // The review's old object is replaced by the one from the cluster. If that was read in another
+  // API version, only its deletionTimestamp is taken, which no conversion changes.
   const bool is_same_version = resource.version == request.resource.version;
   const doc::Value deleted_at = FieldAt(stored, {"metadata", "deletionTimestamp"});
   request.old_object = doc::DeepCopy(
@@ -211,7 +220,7 @@ void ReviewScreen::Record(const ReviewToRecord& review) {
     recorded();
   };
   if (receipt->is_optional) {
-    // A webhook that fails closed for the sake of another rule does not wait for this write.
+    // The webhook does not wait for an optional write, even if another rule makes it fail closed.
     if (is_rejected) Answer(*receipt, Recording::kStored);
     return recorder_.RecordOptional(std::move(entry), done);
   }

@@ -1,3 +1,6 @@
+// Loads a new leader's starting point from the journal (the Secrets in which the controllers store
+// their state), and warns if rules will miss objects that were created earlier.
+
 #include "background/triggers/journal/stored_state.h"
 
 #include <cstddef>
@@ -36,7 +39,8 @@ void NoteUpgrade(const PolicyView& view, Checkpoint& checkpoint) {
   checkpoint.upgraded_at = checkpoint.start == 0 ? 0 : now;
   for (auto& [id, record] : checkpoint.rules)
     record.was_predicted = KyvernoPrediction(view).WasOnBeforeUpgrade();
-  // Those versions do not store which targets they hold.
+  // Portcullis 0.2 and earlier did not store which mutations were waiting for the user's approval,
+  // so all existing targets of such a rule count as waiting.
   for (const TriggerRule& rule : view.catalog->rules()) {
     if (checkpoint.rules.contains(rule.id) && KyvernoPrediction(view).MayHaveHeldTargetsOf(rule))
       checkpoint.rules.at(rule.id).holds_targets_until = now;

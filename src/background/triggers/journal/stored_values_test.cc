@@ -1,4 +1,5 @@
-// Writes values of the journal, and reads them again.
+// Tests that unfinished work and the list for `portcullis triggers list` survive being written to
+// the journal's Secrets and read again.
 
 #include <gtest/gtest.h>
 

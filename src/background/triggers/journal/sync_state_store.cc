@@ -1,3 +1,7 @@
+// Saves two things about each trigger of a synchronized generate rule in the journal (the Secrets
+// in which the controllers store their state): its admission request, and its *marks*, which are
+// facts such as "this clone must be created again".
+
 #include "background/triggers/journal/sync_state_store.h"
 
 #include <algorithm>
@@ -24,8 +28,9 @@ std::size_t ShardOfEntry(const std::string& key) {
   return ShardOf(kOriginShards, webhooks::ShortDigest(key, 1), key.starts_with('n'));
 }
 
-// Encodes the marks about held updates. Earlier releases write `{}` and ignore the members, so `{}`
-// means that the objects must first be compared with the rule.
+// Encodes the marks that say which updates are *held*, that is, wait for the user's approval.
+// Earlier releases write `{}` and ignore the members, so `{}` means that the objects must first be
+// compared with the rule.
 std::string EncodeBehind(const SyncMarks& marks) {
   base::Arena arena;
   doc::ListBuilder edited;
@@ -214,7 +219,7 @@ bool SyncStateStore::Drain() {
   return std::ranges::none_of(pending_, [](const auto& item) { return item.second.writes != 0; });
 }
 
-// Removes the key from the journal if the state has no such entry.
+// Writes the entry's current value to the journal, or removes its key if there is nothing to store.
 void SyncStateStore::Save(const Entry& entry) {
   const std::string key = JournalKeyOf(entry.first, entry.second);
   const std::string text = EncodeJournalPart(states_.Of(entry.first), entry.second);

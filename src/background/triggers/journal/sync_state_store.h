@@ -76,9 +76,9 @@ class SyncStateStore {
   // times, and returns true when no write is under way.
   bool Drain();
 
-  // Call it about once a minute. It deletes the entries of each owner for which `is_needed` is
-  // false in two calls in a row. From the second call on, it also deletes those that Load has not
-  // asked for.
+  // Cleans up the journal. Call it about once a minute. It deletes an owner's entries once
+  // `is_needed` has been false for that owner in two calls in a row. Each call but the first also
+  // deletes the entries of unknown rules, which are those that were never passed to Load.
   void Tidy(const std::function<bool(const Owner&)>& is_needed);
 
  private:

@@ -1,3 +1,7 @@
+// Watches generated objects (*downstreams*), and has their rule run again when one is edited or
+// deleted. An object's *owner* is the rule and trigger in its labels. An owner *contests* an object
+// that it would generate, but that belongs to somebody else.
+
 #include "background/triggers/leader/generated_objects.h"
 
 #include <algorithm>
@@ -8,8 +12,10 @@
 namespace portcullis::background {
 namespace {
 
+// How often to check, in milliseconds, whether one of our own writes has got its response.
 constexpr std::uint64_t kUntilAnswered = 20;
 
+// Returns the resources that we may delete, and that have at least one generated object.
 base::Result<std::vector<ResourcePtr>> ResourcesWithDownstreams(ClusterClient& client) {
   PC_ASSIGN(const std::vector<ResourcePtr> candidates, DeletableResources(client));
   std::vector<ResourcePtr> out;
@@ -27,10 +33,12 @@ base::Result<std::vector<ResourcePtr>> ResourcesWithDownstreams(ClusterClient& c
   return out;
 }
 
+// Returns a hash of a trigger's group and kind, or 0 if the kind is empty.
 std::size_t TriggerKindKey(std::string_view group, std::string_view kind) {
   return kind.empty() ? 0 : std::hash<std::string>()(std::string(kind).append(".").append(group));
 }
 
+// Returns a hash of a rule's ID and the UID of the object that it clones, or 0 if the UID is empty.
 std::size_t SourceKey(const std::string& rule, std::string_view uid) {
   return uid.empty() ? 0 : std::hash<std::string>()(std::string(uid) + rule);
 }
@@ -265,7 +273,9 @@ std::set<std::string> GeneratedObjects::Withdraw(const Owner& owner) {
 void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   TriggerState& state = states_.Edit(owner);
   const bool is_repeated = outcome.error && IsTransient(*outcome.error);
-  // The watch may have shown both the creation and the deletion before the rule's run had ended.
+  // Forget the objects that the run has found deleted, and that still wait to be shown by the
+  // watch. The watch may have shown both their creation and their deletion before the run that made
+  // them had ended.
   std::erase_if(state.objects, [&](const Downstream& known) {
     return !is_repeated && known.minutes_expected && outcome.vanished.contains(known.uid);
   });
@@ -420,7 +430,8 @@ void GeneratedObjects::OnDownstream(const ObjectRef& ref, const Seen* before, co
     std::erase_if(state.objects, [&](const Downstream& one) { return one.uid == before->uid; });
     const bool is_edit =
         is_same && env_.own_writes.Contains(ref.Key(), after->created.version) == false;
-    // A rule that has lost the object to another must not take it back as one without its labels.
+    // If another rule has taken the object over, `former` is not passed on. The old rule would
+    // otherwise think that the object has merely lost its labels, and take it back.
     const bool is_taken_over =
         is_same && !is_edit && after->is_by_controller && before->owner.rule != after->owner.rule;
     callbacks_.notify(before->owner, is_edit ? kObjectEdited : kResync,
@@ -474,8 +485,9 @@ void GeneratedObjects::OnAppeared(const ObjectRef& ref, const Seen& after, const
   const Pairing* stored = StoredPairingOf(ref, after);
   known->is_paired = known->is_paired || stored != nullptr;
   if (former != nullptr) {
-    // Anybody can write the UID of a trigger into the labels, and that trigger may never have
-    // existed. The watch may show our own write before its answer arrives.
+    // A *paired* object may be deleted with its trigger. It stays paired under a new trigger only
+    // if the change of labels can be trusted, because anybody can write a made-up UID into them. If
+    // the response to our own write is still due, managedFields decide who has written.
     const bool stays_paired =
         is_heir || before->owner.trigger_uid == after.owner.trigger_uid ||
         env_.own_writes.Contains(ref.Key(), after.created.version).value_or(after.is_by_controller);
@@ -515,7 +527,8 @@ void GeneratedObjects::Retain(const std::function<bool(const Owner&)>& keep) {
     if (!state.contested.empty() && !keep(owner)) Withdraw(owner);
     if (!state.stale_clones.empty() && !keep(owner)) state.stale_clones.clear();
   }
-  // No event comes for an object that was created and deleted between two lists.
+  // Run the rule again for objects that the watch has still not shown. No event comes for an object
+  // that was created and deleted between two lists.
   for (const Owner& owner : unseen) callbacks_.notify(owner, kResync, nullptr);
   for (auto& [name, sources] : sources_) {
     for (auto& [key, owners] : sources.dependents) std::erase_if(owners, std::not_fn(keep));

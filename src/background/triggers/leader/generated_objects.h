@@ -138,7 +138,7 @@ class GeneratedObjects {
     Moment created;
     // A hash of the rule's ID and the source's UID, or 0 if the object is no clone.
     std::size_t source = 0;
-    // Portcullis or Kyverno has written the object last.
+    // True if Portcullis or Kyverno has written the object last.
     bool is_by_controller = false;
     FieldLayout layout;
     // A user has edited the object or applied a manifest over it, and no rule has undone that.
@@ -182,8 +182,9 @@ class GeneratedObjects {
   // Returns the stored Pairing if it says that the object is paired, or else null. It applies only
   // during the first list of the resource.
   const Pairing* StoredPairingOf(const ObjectRef& ref, const Seen& seen) const;
-  // An object can pass to another trigger before its watch has begun, and no event tells that. So
-  // after the first list, this notifies each owner that still expects an object of the resource.
+  // Notifies each owner that has written an object of this resource which the watch has not shown
+  // for it. Call it after the first list: the object may have passed to another trigger before the
+  // watch began, and no event reports that.
   void NotifyExpecting(const ApiResource& resource);
   // Handles a watch event. `before` is null for a new object, and `after` for a deleted one.
   void OnDownstream(const ObjectRef& ref, const Seen* before, const Seen* after);
@@ -193,8 +194,8 @@ class GeneratedObjects {
   // the object's owner.
   void CheckUnanswered();
   // Notifies the owner of a new object, because the trigger may have changed while the leader did
-  // not know the object. That is needless if a run of this leader has created it, so the answer may
-  // have to wait in `appeared_` until the run has ended.
+  // not know the object. That is needless if a run of this leader has created it. While that is
+  // unknown, the object waits in `appeared_` for the run to end.
   void NotifyUnlessOwn(const ObjectRef& ref, const Seen& seen);
   // A creation can succeed although the API server's response is lost. This pairs such objects once
   // the watch shows them.

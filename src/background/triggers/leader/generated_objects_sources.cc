@@ -1,4 +1,5 @@
-// The part of GeneratedObjects that watches the objects from which rules clone.
+// The part of GeneratedObjects that watches *sources*, the objects from which rules clone. When a
+// registry Secret changes, for example, the rule runs again for each Namespace that has a copy.
 
 #include <cstddef>
 #include <memory>
@@ -58,7 +59,8 @@ void GeneratedObjects::Depend(const Owner& owner, const SourceRef& source, std::
   if (read_at < sources.known_since) callbacks_.notify(owner, kResync, nullptr);
 }
 
-// A rule that lists its own downstreams must not draw new random values for each of its writes.
+// Asks for the owner's rule to run again. If that rule has generated `source` itself, this is only
+// a resync, or each of the rule's writes would make it draw new random values.
 void GeneratedObjects::NotifyOfSource(const Owner& owner, const ObjectRef& source) const {
   const Seen* seen = Find(source);
   callbacks_.notify(

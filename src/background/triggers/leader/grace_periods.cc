@@ -1,3 +1,6 @@
+// Times the delay before the leader deletes an object that its rule no longer generates, such as
+// the clone of a deleted Secret. If the rule generates it again in time, the object stays.
+
 #include "background/triggers/leader/grace_periods.h"
 
 #include <algorithm>
@@ -92,7 +95,8 @@ std::string GracePeriods::ObstacleTo(const Owner& owner, const Downstream& objec
 }
 
 void GracePeriods::Check() {
-  constexpr std::uint64_t kResolution = 250;  // bounds the number of passes
+  // Milliseconds of extra delay, so that one pass ends many periods.
+  constexpr std::uint64_t kResolution = 250;
   std::vector<Owner> owners;
   ForEach([&](const Owner& owner, Downstream& object) {
     if (object.grace->is_over) return;

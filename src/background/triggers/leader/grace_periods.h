@@ -26,7 +26,7 @@ class GracePeriods {
   struct Callbacks {
     // Asks for the owner's rule to run for the owner's trigger, because a period is over.
     std::function<void(const Owner&)> due;
-    // Is called when an object's time is up. Returns why the deletion must wait longer, for example
+    // Called when an object's time is up. Returns why the deletion must wait longer, for example
     // because another rule may take the object over, or "" if it need not. `is_overdue` is true
     // once the time has been up for a minute.
     std::function<std::string(const Owner&, const Downstream&, bool is_overdue)> obstacle;

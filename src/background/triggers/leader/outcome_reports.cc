@@ -1,3 +1,6 @@
+// Turns one run of a generate or mutate-existing rule into Kubernetes Events and PolicyReport
+// results.
+
 #include "background/triggers/leader/outcome_reports.h"
 
 #include <algorithm>
@@ -30,7 +33,8 @@ void ReportOutcome(EventRecorder& events, ReportQueue& reports, const ReportedRu
                        " as a result of applying " + name});
   }
   if (run.trigger.resource == nullptr || run.uid.empty()) return;
-  // A MutatingPolicy reports on its targets.
+  // A MutatingPolicy's results go into the reports of the objects that it mutates. The trigger's
+  // report is updated too only if an earlier attempt has failed.
   if (!rule.generates && rule.is_cel() && !outcome.error) {
     std::vector<Finding> findings = outcome.findings;
     for (Finding& finding : findings) finding.properties.erase("patched-target");
@@ -46,7 +50,8 @@ void ReportOutcome(EventRecorder& events, ReportQueue& reports, const ReportedRu
   const bool is_news =
       (!run.task.request.empty() || (run.task.causes & (kCreated | kUpdated)) != 0) &&
       (rule.generates || !std::ranges::all_of(outcome.findings, is_plain_skip));
-  // Any other success replaces only an error, which an earlier leader may have reported.
+  // A success that has neither a new request nor a write behind it only replaces an error in the
+  // report, which an earlier leader may have put there.
   reports.Observe(run.trigger, {.catalog = run.catalog,
                                 .findings = outcome.findings,
                                 .uid = run.uid,

@@ -1,3 +1,7 @@
+// Cleans up after a generate rule is removed, as when its ClusterPolicy is deleted. Its objects
+// (*remnants*) stay for a grace period, in which another rule (a *successor*) can take them over.
+// Each remaining one then meets its *fate*: it is deleted, or kept for the user.
+
 #include "background/triggers/leader/removed_rules.h"
 
 #include <algorithm>
@@ -15,6 +19,7 @@ namespace {
 
 constexpr std::uint64_t kSlowRemovalRetry = 60'000;
 
+// Adds a removed rule's object to `portcullis triggers list`, with the reason why it stays.
 void ListLeftover(const std::string& id, const RuleRecord& record, const Downstream& object,
                   Backlog& out) {
   std::string detail = "its rule was removed, and no rule has taken it over";
@@ -48,8 +53,8 @@ void RemovedRules::OnUnloaded(const std::string& id) {
 
 void RemovedRules::OnLoaded(const std::string& id) {
   if (records_.contains(id) && records_.at(id).has_ended) {
-    // Keep `paired`: a new leader needs its field layouts to find the manifests that users applied
-    // while the rule was gone.
+    // Keep `paired`, because it has hashes of which fields the objects had. A new leader needs them
+    // to find the manifests that users applied while the rule was gone.
     RuleRecord fresh;
     fresh.paired = std::move(records_.at(id).paired);
     records_.at(id) = std::move(fresh);
@@ -68,7 +73,8 @@ void RemovedRules::MarkApplied(SyncStateStore& store) const {
       deleting.deletes = true;
       const Action fate =
           FateOfRemnant(owner.rule, deleting, Remnant::Of(one, state, record), *env_.view).action;
-      // The mark replaces a hold, but a deletion without a grace period spares only what is held.
+      // Marking the object as applied would end the hold that leaves its deletion to the user.
+      // Without a grace period, only that hold saves the object, so it is then not marked.
       const bool needs_hold = fate == Action::kHoldDeletion && record.deletes && env_.grace() == 0;
       if (fate != Action::kLeave && !needs_hold) store.MarkApplied(owner, one.uid);
     });
@@ -81,11 +87,12 @@ void RemovedRules::End(const std::string& id, bool is_gone) {
   const auto record = records_.find(id);
   if (record != records_.end() && is_gone && record->second.lists_objects) {
     record->second.has_ended = true;
-    record->second.deletes = false;  // earlier releases do not know that it has ended
+    // Earlier releases ignore `has_ended`, and would delete the objects.
+    record->second.deletes = false;
   } else if (record != records_.end() && is_gone) {
     records_.erase(record);
   } else if (record != records_.end() && std::exchange(record->second.is_removed, false)) {
-    record->second.digest = record->second.match_digest = 0;  // it begins anew
+    record->second.digest = record->second.match_digest = 0;  // the rule is back, and counts as new
     record->second.lists_objects = false;
   }
   if (!confirmed_->contains(id)) return;
@@ -136,7 +143,8 @@ void RemovedRules::Reconcile(const std::string& id, const Done& done) {
   const bool leaves_nothing = known != records_.end() && !known->second.deletes &&
                               !known->second.has_deleted && !known->second.is_removed &&
                               generated_.TriggersOf(id).empty();
-  // `synchronize` may have been turned on since the record was stored.
+  // Wait until the generated objects are listed. The rule may have some after all, if `synchronize`
+  // was turned on after the record was stored.
   if (leaves_nothing && generated_.is_listing()) return done({true});
   if (known == records_.end() || !env_.enabled.generate || leaves_nothing) {
     End(id, /*is_gone=*/true);
@@ -147,14 +155,15 @@ void RemovedRules::Reconcile(const std::string& id, const Done& done) {
     record.is_removed = true;
     record.deletes = false;
   }
-  // The removal is confirmed at once, because the API server's watch history of the policy expires.
+  // Confirm the removal before the grace period, because that needs the policy's watch history,
+  // which the API server soon discards.
   if (!record.is_removed) return Confirm(id, record, done);
   if (record.deletes && !generated_.is_synced()) return done({true});
   if (!removal.since) BeginGracePeriod(id, record, removal);
   const std::uint64_t now = uv_now(env_.loop());
   const std::uint64_t left = GraceLeft(*removal.since, env_.grace(), now);
   removal.is_busy = left == 0 && !env_.paused && removal.attempts < Failures::kQuickAttempts;
-  if (env_.paused) return done({});  // until Restart
+  if (env_.paused) return done({});  // Restart queues the rule again when the pause ends
   const std::uint64_t last_tenth = env_.grace() / 10;
   const bool is_overdue = IsOverdue(*removal.since, env_.grace(), now);
   if (left <= last_tenth && reserved_.contains(id)) NarrowReservation(id, is_overdue);
@@ -174,7 +183,8 @@ void RemovedRules::Reconcile(const std::string& id, const Done& done) {
     removal.is_busy = !is_overdue;
     return done({true});
   }
-  // A binding whose trigger was deleted during a renaming must still go.
+  // Even if the policy was only renamed, a RoleBinding whose trigger was deleted in the meantime
+  // must still be deleted.
   const auto is_rbac = [](const auto& item) { return IsRbac(*item.second.ref.resource); };
   const bool may_revoke = twin != nullptr && twin->synchronizes && !twin->MatchesEvents() &&
                           twin->with_trigger == Deletes::kAlways &&
@@ -213,7 +223,8 @@ void RemovedRules::Confirm(const std::string& id, const RuleRecord& record, cons
           const bool is_lasting = NoteFailure(id, last.error());
           if (!is_lasting || last.error().code == base::ErrorCode::kForbidden)
             return done({true, is_lasting ? kSlowRemovalRetry : 0});
-          // A rule that has synchronized once may have done so again in its last version.
+          // The rule's last version is unknown, so its objects are kept. They are listed for the
+          // user if the rule has ever synchronized, because its last version may have done so too.
           removed.lists_objects = std::exchange(removed.deletes, false) || removed.has_deleted ||
                                   !removed.paired.empty();
           if (removed.lists_objects)
@@ -296,9 +307,10 @@ bool RemovedRules::WasOnlyKept(const TriggerRule& successor, const Owner& owner,
   const std::vector<Downstream>& taken = states_.Of({successor.id, owner.trigger_uid}).objects;
   if (taken.empty() || !records_.contains(successor.id)) return false;
   if (object.left_because && states_.Of(owner).successor == successor.id) return true;
-  // A new leader knows neither `left_because` nor `successor`. But suppose that both rules generate
-  // one object under the same name template, and the successor has taken that object. Then the
-  // removed rule had only kept all the others.
+  // A new leader knows neither `left_because` nor `successor`, so it infers the answer. Suppose
+  // that both rules generate one object per trigger under the same name template, and the successor
+  // has taken such an object over. Then the removed rule no longer generated the trigger's other
+  // objects.
   return successor.has_one_target &&
          successor.target_digest == records_.at(owner.rule).target_digest &&
          std::ranges::any_of(taken, [&](const Downstream& one) {

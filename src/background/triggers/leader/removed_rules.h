@@ -45,9 +45,9 @@ class RemovedRules {
     // Returns the obstacles for the rule `id`. `is_overdue` is true once its grace period has been
     // over for a minute.
     std::function<Obstacles(const std::string& id, bool is_overdue)> obstacles;
-    // Is called when a RuleRecord or confirmed() has changed.
+    // Called when a RuleRecord or confirmed() has changed.
     std::function<void()> changed;
-    // Is called when objects have left reserved(), so that namespaced policies may take them over.
+    // Called when objects have left reserved(), so that namespaced policies may take them over.
     std::function<void()> unreserved;
   };
 
@@ -123,9 +123,9 @@ class RemovedRules {
   // Returns true if `successor` may want the object, but cannot be evaluated for its trigger. That
   // happens if it lacks the request, or if a PolicyException covers the trigger.
   bool CannotTell(const TriggerRule& successor, const Owner& owner, const Downstream& object) const;
-  // Returns true if `successor` has taken the trigger over, and the removed rule had kept the
-  // object without still generating it. An example is a binding that is named after an earlier
-  // requester.
+  // Returns true if the removed rule had left the object in place without generating it any more,
+  // and `successor` has taken over the trigger's current objects. An example is a RoleBinding that
+  // is named after an earlier requester.
   bool WasOnlyKept(const TriggerRule& successor, const Owner& owner,
                    const Downstream& object) const;
   // Returns the generate rules that may be meant to replace the rule `id`. Each appears once for
@@ -139,8 +139,8 @@ class RemovedRules {
   void ListFailure(const std::string& id, const Removal& removal, Backlog& out) const;
   // Logs and counts an error. Returns true for a lasting error that has used up its quick retries.
   bool NoteFailure(const std::string& id, const base::Error& error);
-  // Stops tracking the removal. With `is_gone` the rule has ended, and otherwise it exists after
-  // all.
+  // Stops tracking the removal. Pass true for `is_gone` if the removal is finished, and false if
+  // the rule turns out to exist after all.
   void End(const std::string& id, bool is_gone);
 
   Environment& env_;

@@ -1,3 +1,7 @@
+// Reads the admission requests that the webhook has stored in Secrets (the *journal*), checks
+// whether the API server has carried each one out, and hands those that it has to the leader's
+// generate and mutate-existing rules.
+
 #include "background/triggers/leader/request_inbox.h"
 
 #include <algorithm>
@@ -17,6 +21,7 @@ namespace {
 
 using doc::Value;
 
+// One parsed entry of the journal, and the admission request in it.
 struct Record {
   Value entry;
   match::AdmissionRequest request;
@@ -40,7 +45,8 @@ Value VersionAfter(const match::AdmissionRequest& request, const Records& record
   return stored;
 }
 
-// Works like FateOf, but also uses what the other recorded requests for the object show.
+// Returns the request's *fate*: whether the API server has stored it, has rejected it, or shows no
+// result yet. Unlike FateOf, it also uses what the object's other recorded requests show.
 base::Result<Fate> FateAmong(const Records& records, ClusterClient& client, const PolicyView& view,
                              const match::AdmissionRequest& request, std::int64_t time,
                              const ObjectRef& ref, const Value& stored) {
@@ -50,14 +56,17 @@ base::Result<Fate> FateAmong(const Records& records, ClusterClient& client, cons
   for (const auto& [key, other] : records) {
     if (!other.ok() || !ChangesMore(other->request, request)) continue;
     PC_ASSIGN(const Fate of_other, FateOf(client, view, other->request, time, ref, after));
-    // Either may be the stored one: a request that was not recorded may have made the rest.
+    // The object fits both updates, since the other one includes all changes of this one. This one
+    // may still be the stored one, if an unrecorded request has made the remaining changes. So our
+    // own policies decide.
     if (of_other == Fate::kStored) return FateByOwnPolicies(client, view, request);
   }
   return fate;
 }
 
-// Returns the same key for requests of which the API server can have stored at most one. The last
-// of them is taken to be the stored one, except among creations.
+// Returns a key that is equal for *rivals*: requests of which the API server can have stored at
+// most one, such as two attempts at the same update. The last rival is taken to be the stored one,
+// except among creations.
 std::string RivalKey(const match::AdmissionRequest& request) {
   if (request.operation == match::Operation::kUpdate)
     return std::string(MetadataField(request.old_object, "resourceVersion")) + "/" +
@@ -96,6 +105,7 @@ bool MayBeDeletionByRule(const match::AdmissionRequest& request) {
          LabelsOf(request.old_object).Find(kPolicyNameLabel) != nullptr;
 }
 
+// Returns true if one of our own generate or mutate-existing rules has sent the request.
 base::Result<bool> IsOwnRequest(Environment& env, const match::AdmissionRequest& request) {
   const std::string_view user = request.user_info.StringAt("username");
   const bool may_be = request.operation == match::Operation::kDelete
@@ -113,7 +123,8 @@ base::Result<bool> IsOwnRequest(Environment& env, const match::AdmissionRequest&
   return FieldAt(self.object, {"status", "userInfo"}).StringAt("username") == user;
 }
 
-// A removed rule may have come back, so only the API server can tell that it is gone.
+// Returns true if the rule is loaded, or is known to be removed. The API server is asked about a
+// removed rule, because it may have come back.
 bool IsLoadedOrGone(ClusterClient& client, const PolicyView& view, const RemovedRuleSet& removed,
                     const std::string& id) {
   return std::ranges::count(view.catalog->rules(), id, &TriggerRule::id) != 0 ||
@@ -268,7 +279,8 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
       if (id.is_string()) handled.insert(RivalKey(request).append(id.as_string()));
     }
     PC_ASSIGN(const bool is_own, IsOwnRequest(env, request));
-    // The stored object may be a later one of that name, so it is the last resort.
+    // The trigger's UID comes from the request if possible, because the object in the cluster may
+    // be a later one of the same name.
     Value trigger = request.object.is_null() ? request.old_object : request.object;
     if (!request.sub_resource.empty())
       trigger = MetadataField(request.old_object, "uid").empty() ? stored[ref.Path()]
@@ -297,7 +309,9 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
   // whether a creation was stored, and `started_creations` stops duplicates.
   const auto is_creation = [](const auto& one) { return IsCreationOfObject(*one.first); };
   if (batch.decided.empty() || std::ranges::all_of(compared, is_creation)) return {};
-  // What the object shows may be the work of a request that the watch has not reported yet.
+  // Read the journal again, because the object may show the result of a request that the journal's
+  // watch has not reported yet. If such a request could change a decision, the whole batch is tried
+  // again later.
   PC_ASSIGN(const auto now, ReadJournal(env.client, env, batch.shard, known.object));
   for (const auto& [key, text] : now) {
     if (known.entries.contains(key)) continue;
@@ -355,7 +369,8 @@ void RequestInbox::Handle(const std::string& key) {
   const std::shared_ptr<Batch> batch = open_.at(key);
   if (batch->accepted.empty()) {
     if (batch->is_compared) found_at_start_.erase(key);
-    // The removal waits for no job, so it frees room at once, and shares a patch with others.
+    // Remove the entries now instead of queueing that. It frees room in the journal at once, and
+    // lets several removals share one patch.
     return Remove(key, [this, key](controllers::WorkQueue::Result result) {
       if (result.retry) queue_.Prefer(key);
     });

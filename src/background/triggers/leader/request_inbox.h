@@ -33,13 +33,13 @@ struct AcceptedRequest {
   std::string rule;
   // The AdmissionRequest as JSON.
   std::string request;
-  // Whether a generate or mutate-existing rule sent the request.
+  // True if a generate or mutate-existing rule sent the request.
   bool is_own = false;
-  // Whether the request updates the object itself, as opposed to a subresource.
+  // True if the request updates the object itself, as opposed to a subresource.
   bool is_update = false;
   // The `uid` of the AdmissionRequest.
   std::string request_uid = {};
-  // The same field of each later request that the journal has for this rule and trigger.
+  // The `uid` of each later request that the journal has for this rule and trigger.
   std::set<std::string> later_uids = {};
 };
 
@@ -48,8 +48,9 @@ class RequestInbox {
   // The handler must call `done` once the request needs no further attempt, or is stored elsewhere.
   using Handler = std::function<void(const AcceptedRequest& request, std::function<void()> done)>;
 
-  // `guard` keeps a callback to the inbox, so the two must be destroyed together. The pointer
-  // `removed_rules` is held by reference, and must outlive the inbox.
+  // `guard` watches the journal's Secrets, and keeps a callback to the inbox, so the two must be
+  // destroyed together. The pointer `removed_rules` is held by reference, and must outlive the
+  // inbox.
   RequestInbox(Environment& env, JournalGuard& guard,
                const std::shared_ptr<const RemovedRuleSet>& removed_rules, Handler handler);
   std::size_t size() const { return queue_.size() + removing_.size(); }
@@ -77,11 +78,11 @@ class RequestInbox {
     std::deque<AcceptedRequest> accepted;
     // The keys of the entries to remove once `accepted` has been handled.
     std::vector<std::string> decided;
-    // Whether some entry must be read again later.
+    // True if some entry must be read again later.
     bool waits = false;
-    // Whether each entry could be compared with its object.
+    // True if each entry could be compared with its object.
     bool is_compared = false;
-    // The creations in `accepted`, as in `started_creations_`.
+    // The CREATE requests in `accepted`, each as the object's UID followed by the rule's ID.
     std::set<std::string> creations = {};
   };
   // What the leader knows about one object before its entries are compared with it.

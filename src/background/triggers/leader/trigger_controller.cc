@@ -1,3 +1,7 @@
+// The leader's controller for generate and mutate-existing rules. It follows the loaded policies,
+// turns watch events of *triggers* (objects that a rule matches, such as Namespaces) into queued
+// work, and saves its progress for the next leader in the *checkpoint*.
+
 #include "background/triggers/leader/trigger_controller.h"
 
 #include <algorithm>
@@ -13,18 +17,20 @@
 namespace portcullis::background {
 namespace {
 
+// These three periods are in milliseconds.
 constexpr std::uint64_t kSavePeriod = 15'000;
 constexpr std::uint64_t kPublishPeriod = 2000;
 constexpr std::uint64_t kTidyPeriod = 60'000;
 
-// Returns the value for RuleRecord::is_recorded, which says that the rule needs recorded requests.
+// Returns the value for RuleRecord::is_recorded: true if the rule depends on admission requests
+// that the webhook records, because a watch does not show enough.
 bool IsRecorded(const TriggerRule& rule, const RuleRecord& record) {
   if (rule.synchronizes) return record.deletes && DependsOnRequest(rule);
   return rule.on_requests && !rule.follows_watch();
 }
 
-// Returns true if only recorded requests tell the rule which triggers it has had. A synchronized
-// rule also knows that from its generated objects.
+// Returns true if the rule can learn which triggers it has run for only from recorded admission
+// requests. A synchronized rule can also tell from the labels of its generated objects.
 bool KnowsTriggersOnlyAsRequests(const RuleRecord& record) {
   return record.is_recorded && !record.deletes;
 }
@@ -106,8 +112,8 @@ void TriggerController::Load() {
 void TriggerController::Update() {
   if (!queue_) return;
   removed_.MarkApplied(*store_);
-  // Save the progress first, so that a watch that is replaced by one of another API version hands
-  // it on.
+  // Note how far each watch has come first. If a watch is now replaced by one of another API
+  // version, the new one resumes from there.
   NoteProgress();
   const auto before = rules_;
   for (const auto& [id, state] : rules_) state->rule = nullptr;
@@ -174,7 +180,8 @@ void TriggerController::Update() {
       if (record.deletes && env_.enabled.generate) generated_.WatchResourcesOf(record);
       removed_.OnUnloaded(id);
     } else if (rules_.at(id)->rule->synchronizes) {
-      // Watch these resources too, because Search leaves out those that we may no longer delete.
+      // Also watch the resources in which the rule has had objects, because
+      // GeneratedObjects::Search leaves out those that we have lost the permission to delete.
       generated_.WatchResourcesOf(record);
     }
     synchronizes = synchronizes || record.deletes || record.lists_objects;
@@ -196,11 +203,12 @@ void TriggerController::NoteRecording(RuleState& state) {
   const auto found = checkpoint_.rules.find(state.id);
   if (found == checkpoint_.rules.end() ||
       !rule.WorksAs(state.digest != 0 ? state.digest : found->second.digest))
-    return;  // ReconcileRule looks at an edit
+    return;  // the rule was edited, which ReconcileRule handles
   RuleRecord& record = found->second;
   const bool was_recorded = std::exchange(record.is_recorded, IsRecorded(rule, record));
   if (rule.synchronizes) return;
-  // No webhook has recorded what happened between the last leader's watch and now.
+  // The rule now needs recorded requests. Warn, because no webhook has recorded what happened
+  // between the end of the last leader's watch and now.
   if (!was_recorded && record.is_recorded && rule.could_follow_watch && state.digest == 0)
     WarnOfUnknownTriggers(env_, "a rule now reads the requester", {rule.policy->Describe()});
   if (!was_recorded || !rule.follows_watch()) return;
@@ -353,7 +361,8 @@ void TriggerController::OnGenerated(const Owner& owner, Cause cause, const Downs
     return;
   const RuleState& state = *found->second;
   const bool is_known = triggers_.Find(owner.trigger_uid) != nullptr;
-  // The first sweep finds it otherwise.
+  // Nothing is queued if the rule's first pass over all triggers is still to come, since that pass
+  // finds the object. A deleted object of an unknown trigger needs no work either.
   if (state.followed.empty() ||
       (!is_known && (former != nullptr || state.followed.size() != state.resources.size())))
     return;
@@ -364,7 +373,8 @@ void TriggerController::OnGenerated(const Owner& owner, Cause cause, const Downs
   queue_->Add(owner.trigger_uid, {}, std::move(item));
 }
 
-// A hold belongs to the object, so neither a new trigger nor a new name of the rule ends it.
+// Handles an object whose labels now name another rule or trigger. If its update is *held* (waits
+// for the user's approval), it stays held under the new labels.
 void TriggerController::OnMoved(const Owner& from, const Owner& to, const std::string& uid) {
   if (!rules_.contains(to.rule)) return;
   if (!rules_.contains(from.rule) && from.trigger_uid == to.trigger_uid)
@@ -414,9 +424,9 @@ void TriggerController::NoteProgress() {
   }
 }
 
-// Returns the checkpoint to store. While a rule's SyncMarks are unsaved, it tells the next leader
-// to set them again, in ReplaceLostMarks and NoteTarget. At worst, that leaves more changes to the
-// user.
+// Returns the checkpoint to store. If facts about a rule's objects (SyncMarks) have not reached the
+// journal yet, the result tells the next leader to derive them again, in ReplaceLostMarks and
+// NoteTarget. At worst, that leaves more changes to the user.
 Checkpoint TriggerController::StorableCheckpoint() const {
   Checkpoint out = checkpoint_;
   for (auto& [id, record] : out.rules) {
@@ -465,7 +475,8 @@ void TriggerController::Publish() {
   queue_->ForEach([&](const ObjectRef& trigger, const TriggerQueue::Item& item) {
     if (!item.request.empty() && !item.failures.quick_retries_exhausted)
       with_update.insert(trigger.Key());
-    // The journal shows a recorded request itself.
+    // A recorded request that is still in the journal is left out until it counts as failed,
+    // because `portcullis triggers list` reads it from there.
     if (item.rule->rule != nullptr && (!item.done || item.failures.quick_retries_exhausted))
       backlog.Add(
           item.failures.quick_retries_exhausted ? BacklogState::kFailed : BacklogState::kPending,

@@ -61,7 +61,8 @@ class TriggerController {
 
  private:
   // How far a rule is in deciding whether to take over an object. Another rule has *given up* that
-  // object, which means that it was removed or no longer generates the object.
+  // object, which means that it was removed or no longer generates the object. Asking a rule
+  // whether it wants such an object is called an *offer*.
   enum class OfferStage : std::uint8_t {
     // The rule runs for the trigger that the object's labels name.
     kOffered,
@@ -78,13 +79,13 @@ class TriggerController {
     // The TriggerRule::content_digest of the last version that ReconcileRule has handled.
     std::int64_t content_digest = 0;
     std::uint64_t exceptions_digest = 0;
-    // Whether this version still needed its first sweep when it was loaded.
+    // True if this version still needed its first sweep when it was loaded.
     bool is_new = false;
-    // Whether this version is new and replaces an earlier one, which makes it an edit.
+    // True if this version is new and replaces an earlier one, which makes it an edit.
     bool is_redefined = false;
     // The cause with which the sweep after an edit queues the triggers.
     Cause cause_of_edit = kRuleChanged;
-    // Whether FindLostTriggers has queued the triggers that have objects but seem to be gone.
+    // True once FindLostTriggers has queued the triggers that have objects but seem to be gone.
     bool has_queued_lost_triggers = false;
     // The API paths of the trigger resources for which this version's sweep has been queued.
     std::set<std::string> swept;
@@ -117,9 +118,12 @@ class TriggerController {
   // trigger whose admission request `id` has stored. Labels alone would miss some of them, because
   // an object that several triggers share names only one.
   void OfferRequests(const std::shared_ptr<RuleState>& state, const std::string& id);
-  // The last leader may have stopped between a takeover from an edited policy and OfferRequests.
-  // This makes up for that call, if both policies were written shortly before this leader began.
+  // When a policy is split in two, the new one takes objects over from the edited one, and
+  // OfferRequests must follow. The last leader may have stopped between those steps. This makes up
+  // for the call, if both policies were written shortly before this leader began.
   void ResumeSplit(const std::shared_ptr<RuleState>& state);
+  // Lets the generate rules of namespaced policies try again to take objects over, once those are
+  // no longer reserved for cluster-wide rules.
   void OfferToTenants();
   // Lets each synchronized rule find out whether it wants the objects that others have given up.
   void OfferObjects();
@@ -130,8 +134,8 @@ class TriggerController {
   std::set<std::string> FailedTakeoversOf(const RuleState& state) const;
   // Updates the rule's OfferStage for each object. Returns whether the rule has declined them all.
   bool AdvanceOffers(const std::shared_ptr<RuleState>& state, const GivenUp& given_up);
-  // Takes an object whose rule is still loaded but no longer generates it. Returns why its deletion
-  // must wait, or "" if it need not.
+  // Returns why the deletion of `object` must wait, or "" if it need not. The object's rule is
+  // still loaded but no longer generates it.
   std::string ObstacleToDeletion(const Owner& owner, const Downstream& object,
                                  bool is_overdue) const;
   // Returns true if the rule `state` may still take over an object that the rule `id` no longer
@@ -155,8 +159,9 @@ class TriggerController {
   void OnGenerated(const Owner& owner, Cause cause, const Downstream* former);
   void OnMoved(const Owner& from, const Owner& to, const std::string& uid);
   void OnRequest(const AcceptedRequest& request, std::function<void()> done);
-  // A leader can stop before it has removed a request from the journal. Running that request again
-  // could undo a later one, and so give a RoleBinding back to an earlier user.
+  // Returns true if the request must be skipped, because the last leader has dealt with it but
+  // stopped before removing it from the journal. Running it again could undo a later request, and
+  // so give a RoleBinding back to an earlier user.
   bool WasHandledByLastLeader(const AcceptedRequest& request);
   void OnRequestedWork(const RequestedWork& work, std::function<void()> done);
   void NoteProgress();
@@ -179,7 +184,7 @@ class TriggerController {
   Checkpoint saved_;
   bool is_saving_ = false;
   bool has_searched_ = false;
-  // Whether Update has run. A rule that disappears after that was removed under this leader.
+  // True once Update has run. A rule that disappears after that was removed under this leader.
   bool has_had_rules_ = false;
   // The last number that was assigned to an ActiveRule::incarnation.
   unsigned last_incarnation_ = 0;

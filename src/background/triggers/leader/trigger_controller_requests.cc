@@ -1,5 +1,6 @@
-// The part of TriggerController that queues the work which comes from the journal, or from
-// Kyverno's UpdateRequests.
+// The part of TriggerController that queues work which no watch reports: admission requests that
+// the webhook has recorded, the last leader's unfinished work, and Kyverno's pending
+// UpdateRequests.
 
 #include <algorithm>
 #include <cstddef>
@@ -60,8 +61,8 @@ bool TriggerController::WasHandledByLastLeader(const AcceptedRequest& request) {
   // an effect of its own, and so must run at least once.
   const TriggerRule& rule = *rules_.at(request.rule)->rule;
   if (request.later_uids.empty() || !DependsOnRequest(rule) || rule.MatchesEvents()) return false;
-  // The last leader took the requests in order, and may have acted on the request after the stored
-  // one.
+  // The last leader took the requests in order. So it has handled this one if it has stored this or
+  // a later one, or has left a later one as unfinished work.
   const std::string stored = UidOfRequest(states_.Of({request.rule, request.uid}).request);
   return stored == request.request_uid ||
          std::ranges::any_of(request.later_uids, [&](const std::string& uid) {

@@ -1,5 +1,6 @@
-// The part of TriggerController that finds a new rule for the objects that their own rule has given
-// up, because it was removed or no longer generates them.
+// The part of TriggerController that keeps generated objects alive when a policy is renamed, split
+// or merged. A rule *gives up* an object when it is removed or no longer generates it. The object
+// is then *offered* to other rules, and a rule that generates it (a *successor*) takes it over.
 
 #include <algorithm>
 #include <map>
@@ -17,14 +18,17 @@ namespace portcullis::background {
 
 namespace {
 
-// Returns true if the object's rule is still loaded but no longer generates it. An object whose
-// trigger has an exception has no grace period.
+// Returns true if the object's rule is still loaded but no longer generates it. The result is false
+// for an object that a user has made their own, or that stays only because a PolicyException covers
+// its trigger.
 bool IsGivenUp(const TriggerState& state, const Downstream& object) {
   const bool is_unwanted = (object.grace && object.grace->reason == Reason::kNoLongerGenerated) ||
                            (object.is_dropped && state.exception.empty());
   return is_unwanted && !object.is_applied && !state.marks.applied.contains(object.uid);
 }
 
+// Returns true if other rules may take the object over: it is given up, and no update of it waits
+// for the user's approval.
 bool IsOnOffer(const TriggerState& state, const Downstream& object) {
   return IsGivenUp(state, object) && !state.marks.held_updates.contains(object.uid);
 }
@@ -54,6 +58,7 @@ bool HasTakenOver(TriggerStates& states, const ActiveRule& rule, const std::stri
   });
 }
 
+// Returns the reason that users see while a deletion waits for this rule.
 std::string WaitsFor(const std::string& rule) {
   return "it waits for " + PolicyKey::OfRule(rule).Describe() + ", which may take it over";
 }
@@ -100,7 +105,8 @@ void TriggerController::ResumeSplit(const std::shared_ptr<RuleState>& state) {
   const auto is_recent = [&](const Moment& written) {
     return written.seconds >= earliest && written.seconds <= began_seconds_;
   };
-  // A removed rule may explain the takeover instead, once its removal is confirmed.
+  // Do nothing while the removal of a rule is being confirmed, because the objects may turn out to
+  // have come from that rule instead.
   if (!DependsOnRequest(*state->rule) || !is_recent(state->since) ||
       !state->replaced_rules.empty() || removed_.busy() != 0)
     return;
@@ -175,7 +181,9 @@ bool TriggerController::AdvanceOffers(const std::shared_ptr<RuleState>& state,
   };
   std::vector<OfferStage*> unsearched;
   bool has_older_object = false;
-  bool is_first_turn = false;  // some object may still move with the trigger in its labels
+  // True while the rule may still take some object over for the trigger that the object's labels
+  // name. The search among other triggers waits for that.
+  bool is_first_turn = false;
   for (const auto& [id, objects] : given_up) {
     if (!MaySucceed(*state->rule, id)) continue;
     for (const auto& [trigger_uid, object] : objects) {

@@ -1,5 +1,6 @@
-// The passes of TriggerController over all triggers of a rule: when the rule is new to this leader
-// or has been edited, at each resync, and when a user asks for a retry.
+// The *sweeps* of TriggerController. A sweep is a pass over all triggers of a rule, such as all
+// Namespaces, that queues those which may need the rule. It happens when the rule is new to this
+// leader or has been edited, at each resync, and when a user asks for a retry.
 
 #include <algorithm>
 #include <cstddef>
@@ -11,7 +12,8 @@
 namespace portcullis::background {
 namespace {
 
-// Seconds by which an object's timestamps can precede its being stored.
+// An object's timestamps are set during admission, so they can be this many seconds older than the
+// moment when the API server stores it.
 constexpr std::int64_t kAdmissionSlack = 35;
 
 // Returns those of the bits kCreated and kUpdated that the checkpoint lists as handled for a recent
@@ -27,8 +29,8 @@ unsigned HandledChanges(const Checkpoint& checkpoint, const std::string& path,
 }  // namespace
 
 void TriggerController::SweepNew() {
-  // After this many milliseconds, a sweep of few triggers has ended. For longer sweeps, Publish
-  // makes the offers.
+  // OfferObjects runs this many milliseconds after a sweep is queued, when a sweep of few triggers
+  // has ended. After a longer sweep, Publish calls it.
   constexpr std::uint64_t kUntilSwept = 200;
   constexpr std::uint64_t kWhileCatchingUp = 100;
   removed_.MarkApplied(*store_);
@@ -78,9 +80,10 @@ void TriggerController::SweepAfterExceptions() {
   }
 }
 
-// If the journal has lost the rule's marks, any of its objects may be out of date, so its triggers
-// are marked, except those whose objects this leader has already confirmed. A run that finds no
-// difference removes the mark.
+// *Marks* are the stored facts about a trigger's objects, such as an update that waits for the
+// user's approval. If the journal has lost the rule's marks, any of its objects may be out of date.
+// This then marks its triggers as needing a comparison, except those whose objects this leader has
+// seen the rule generate. A run that finds no difference removes the mark.
 void TriggerController::ReplaceLostMarks(RuleState& state) {
   const std::string& id = state.id;
   RuleRecord& record = checkpoint_.rules[id];
@@ -169,7 +172,8 @@ void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std
   triggers_.ForEach(path, [&](const ObjectRef& ref, const Trigger& trigger) {
     if (!IsInScope(rule, ref)) return;
     TriggerQueue::Item item{state};
-    // The last leader may have handled the change before it held an object.
+    // A change from before this leader began must not end a hold (a wait for the user's approval),
+    // because the last leader may have handled that change before it held the object.
     const TriggerState& known = states_.Of({state->id, trigger.uid});
     const bool may_end_hold = resumes && known.marks.is_behind;
     if (!is_resync && !may_end_hold && (!resumes || trigger.created.version > mark->version))

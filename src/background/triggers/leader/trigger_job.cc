@@ -1,3 +1,6 @@
+// Runs on a worker thread: it reads one *trigger* (an object that rules match, such as a new
+// Namespace), and runs the generate and mutate-existing rules that wait for it.
+
 #include "background/triggers/leader/trigger_job.h"
 
 #include <algorithm>
@@ -31,7 +34,8 @@ class TaskRunner {
  private:
   base::Result<RuleOutcome> Execute(const RuleTask& task, const ResourcePtr& version) {
     ObjectRef& trigger = job_.trigger;
-    // A rule that keeps its objects may leave many behind, and each search lists all triggers.
+    // Do not search for an unknown trigger if none of its objects could be deleted with it. A rule
+    // that keeps its objects may leave many behind, and each search lists all triggers.
     if (trigger.resource == nullptr && task.rule->with_trigger != Deletes::kAlways &&
         std::ranges::none_of(task.state.objects, &Downstream::is_paired))
       return RuleOutcome();
@@ -78,7 +82,8 @@ class TaskRunner {
     }
     out = RunRule(writer_, view_, task, ref, job_.uid, {});
     if (!out.error || !out.why_discarded.empty()) return out;
-    // A target may have gone with the trigger, and later requests would wait for each attempt.
+    // A mutate-existing rule whose trigger is gone gives up without further retries. Its target may
+    // have gone with the trigger, and later requests would have to wait for each attempt.
     const bool may_lack_target =
         !task.rule->generates && out.error->code == base::ErrorCode::kInvalid;
     if (task.quick_retries_exhausted || task.is_last_quick_attempt ||
@@ -97,6 +102,8 @@ class TaskRunner {
   doc::Value read_;
 };
 
+// Adds the findings of one run to the Kyverno-compatible metrics. Each gets an equal share of
+// `time`.
 void CountResultsOfRule(const ObjectRef& trigger, const std::vector<Finding>& findings,
                         std::chrono::nanoseconds time, KyvernoMetrics& metrics) {
   for (const Finding& one : findings)

@@ -25,9 +25,10 @@ struct TriggerJob {
   ObjectRef trigger;
   // The value of GeneratedObjects::clock before the job has read any source.
   std::uint64_t source_clock = 0;
-  // The watch has reported the trigger's deletion.
+  // True if the watch has reported the trigger's deletion.
   bool is_deleted = false;
-  // A rule was left out of this job, because it waits for the journal.
+  // True if a rule was left out of this job because it must wait, for example for a write to the
+  // journal.
   bool has_postponed = false;
   std::vector<RuleTask> tasks = {};
   // For each task, the API version in which its rule reads the trigger, or null if any will do.

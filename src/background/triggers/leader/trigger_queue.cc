@@ -1,3 +1,7 @@
+// The work queue of generate and mutate-existing rules. It starts one job per *trigger* (an object
+// that a rule matches, such as a Namespace), records the results, and retries failures. Unfinished
+// work can be *kept*: stored in Secrets (the *journal*) for the next leader.
+
 #include "background/triggers/leader/trigger_queue.h"
 
 #include <algorithm>
@@ -13,14 +17,16 @@
 namespace portcullis::background {
 namespace {
 
-// The work for a lost trigger waits this many milliseconds. A recreated trigger has another UID,
-// and needs the time to take the generated objects over.
+// A trigger is *lost* if the labels of generated objects name it, but no watch shows it. Its work
+// waits this many milliseconds, because a recreated trigger has another UID, and needs the time to
+// take those objects over.
 constexpr std::uint64_t kLostTriggerDelay = 2000;
 // A trigger is throttled once more than this many runs have written for it since the last Tidy(),
 // because another controller may keep changing a generated object, or rules may trigger each other.
 constexpr unsigned kWritesBeforeThrottling = 20;
 constexpr std::uint64_t kThrottle = 3000;
-// A rule with more errors in a minute gets no quick attempts, which would hold up other rules.
+// A rule with more errors than this in a minute gets few or no quick retries, because they would
+// hold up other rules.
 constexpr unsigned kErrorsBeforeCrowding = 600;
 constexpr std::size_t kConcurrentJobs = 10;
 constexpr std::size_t kMaxUnkeptBytes = std::size_t{8} << 20;
@@ -29,6 +35,7 @@ constexpr std::size_t kMaxUnkeptBytes = std::size_t{8} << 20;
 // dropped at once, because discovery lacks CRDs while an API server starts.
 constexpr std::uint64_t kLongestUnserved = 600'000;
 
+// Returns the text by which log messages name the rule's policy and the trigger.
 std::string SubjectOf(const std::string& rule, const ObjectRef& trigger, const std::string& uid) {
   return PolicyKey::OfRule(rule).Describe() + " for " +
          (trigger.resource != nullptr ? trigger.Describe() : uid);
@@ -181,7 +188,8 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
     RuleTask task = TaskFor(uid, item, known);
     const bool awaits_offer = task.is_request_inherited && task.state.objects.empty() &&
                               !parts_.store.Offer(owner, task.state.request);
-    // The task of a synchronized rule has a copy of the state, which an earlier run would outdate.
+    // A synchronized rule runs at most once in a job, because its task has a copy of the state,
+    // which an earlier run in the same job would outdate.
     const bool awaits_run =
         active.rule->synchronizes && !run->tasks.empty() && run->tasks.back().rule == active.rule;
     // A recorded update or a deleted trigger's last state is used only once, so the generated
@@ -190,8 +198,9 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
                                 (!parts_.generated.is_synced() || active.followed_since == 0);
     if (awaits_offer || awaits_run || awaits_objects || parts_.store.IsSavingMarks(owner)) {
       run->has_postponed = run->has_postponed || !awaits_run;
-      // Deletions must not wait for a full journal, or for an item that is stuck behind one whose
-      // turn is over. That earlier item may itself be such a deletion.
+      // Clearing `serial` stops deletions from waiting for this postponed item. They must not wait
+      // for a full journal, or for an item that is stuck behind one that has already had its first
+      // run. That earlier item may itself be a waiting deletion.
       if (!awaits_run || work.running.back().serial == 0) item.serial = 0;
       work.waiting.push_back(std::move(item));
       continue;
@@ -228,7 +237,8 @@ void TriggerQueue::OnRunEnded(const TriggerJob& run, const controllers::WorkQueu
       NoteLostTrigger(*item.rule, run.uid);
     Learn(run, run.tasks[number], outcome);
     NoteWaitingDeletions(outcome, item);
-    // A conflict or a lost answer is routine, so the item keeps its turn for the first retries.
+    // A conflict or a lost response is routine, so the item keeps its urgency for this many
+    // retries, and deletions go on waiting for it.
     constexpr unsigned kRetriesInTurn = 3;
     const bool is_retried_soon = outcome.error && IsTransient(*outcome.error) &&
                                  !outcome.awaits_heirs && !outcome.only_deletions_wait &&
@@ -239,7 +249,9 @@ void TriggerQueue::OnRunEnded(const TriggerJob& run, const controllers::WorkQueu
     // runs again.
     if (!outcome.contested.empty() && run.tasks[number].lost_triggers != item.rule->lost_triggers)
       Add(run.uid, run.trigger, {item.rule, kResync});
-    // The request is now the rule's own, so it can take over the objects of its other predecessors.
+    // The rule has taken objects over with a request that it borrowed from another rule. That
+    // request is now its own, so it runs again to take over the objects of any other rules that it
+    // replaces.
     if (run.tasks[number].is_request_inherited && outcome.has_taken_over)
       Add(run.uid, run.trigger, {item.rule, kInherits});
     if (!outcome.why_discarded.empty()) {
@@ -304,7 +316,8 @@ void TriggerQueue::Learn(const TriggerJob& run, const RuleTask& task, const Rule
                              !outcome.is_cut_short && task.request.empty());
   if (!task.is_request_inherited) return;
   const auto withdraw = [&store = parts_.store, owner] { store.WithdrawOffer(owner); };
-  // A trigger that shares an object needs its request too, to inherit that object later.
+  // A trigger that shares an object with another trigger stores the borrowed request too, because
+  // it needs the request to inherit that object later.
   const bool shares_object = task.replaces_predecessor && !outcome.contested.empty();
   if (outcome.has_taken_over || shares_object)
     return parts_.store.SetRequest(owner, task.state.request, withdraw);
@@ -324,7 +337,8 @@ void TriggerQueue::OnSuccess(const TriggerJob& run, std::size_t number, Item& it
                 {run.view->catalog, run.trigger, run.uid, run.tasks[number], outcome,
                  item.failures.attempts != 0});
   if (outcome.is_update && !outcome.matched && rule.deletes_on_record) {
-    // Only the stored trigger can show that its objects are obsolete.
+    // The update request alone cannot show that the trigger's objects are obsolete, so the rule
+    // runs again for the trigger as it is in the cluster.
     item.causes = kUpdateRecorded;
     item.urgency = UrgencyOf(run.uid, item);
     return Merge(work.waiting, std::move(item));
@@ -371,7 +385,8 @@ bool TriggerQueue::OnFailure(const TriggerJob& run, std::size_t number, Item& it
       if (outcome.vanished.contains(former.uid)) former.uid.clear();
     }
   }
-  // The write may have been stored, and a successor of the rule must then inherit this request.
+  // After a transient error, the object may exist all the same. The request is therefore stored
+  // now, because a rule that later replaces this one needs it to take the object over.
   const bool may_have_written =
       outcome.has_written || !outcome.maybe_created.empty() || !outcome.maybe_updated.empty();
   if (is_transient && may_have_written && !run.uid.empty() && DependsOnRequest(rule)) {
@@ -398,11 +413,13 @@ bool TriggerQueue::OnFailure(const TriggerJob& run, std::size_t number, Item& it
     item.is_searched = false;  // it has been evaluated
     return true;
   }
-  // A trigger that only waits for the journal has shown that it wants the object.
+  // A run that only waits for a write to the journal has shown that it wants the object, so a
+  // search does not count it as an error.
   const bool only_waits =
       outcome.wants_takeover && is_transient && !item.failures.quick_retries_exhausted;
   item.errors_in_search = only_waits ? 0 : item.errors_in_search + 1;
-  // Quick attempts for each update of a failing trigger would let the journal fill up.
+  // Two cases cut the quick retries short: a rule that fails very often, and a recorded update with
+  // a lasting error. Retrying each update of a failing trigger would let the journal fill up.
   const bool is_crowded =
       ++errors_[rule.id] > kErrorsBeforeCrowding || (!task.update.empty() && !is_transient);
   const std::optional<std::uint64_t> delay =
@@ -479,12 +496,14 @@ bool TriggerQueue::Keep(const std::string& uid, const ObjectRef& trigger, Item& 
 // would no longer have the history that shows that it accepted them.
 void TriggerQueue::KeepRequests(const std::string& uid, Work& work) {
   if (!env_.paused && !is_stopped_) return;
-  // Evidence of updates and deletions must leave room for the requests whose loss would deny other
-  // requests.
+  // Recorded updates and the last states of deleted triggers may fill only this share of the room
+  // for kept work. The rest is for required requests: if those stay in the webhook's part of the
+  // journal and fill it, new requests are denied.
   constexpr double kRoomForEvidence = 0.5;
   for (Item& item : work.waiting) {
     const bool has_room = parts_.kept.usage() < kRoomForEvidence;
-    // The next leader must know that this one has seen the deletion, or it would hold its objects.
+    // The deleted trigger's last state is stored, because the next leader must know that this one
+    // has seen the deletion. Otherwise it would leave the trigger's objects to the user.
     if (!item.last_state.empty() && item.kept_key.empty() && has_room)
       Keep(uid, work.trigger, item);
     if (!item.done) continue;

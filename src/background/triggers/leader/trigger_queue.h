@@ -38,20 +38,25 @@ namespace portcullis::background {
 
 // Several triggers can generate the same object, as when all Pods of a namespace share a Secret.
 // Before such an object is deleted, a search looks for an *heir*: a trigger that still needs it.
-// The search runs the rule for the triggers whose results the leader does not know, because they
-// are older than the rule or have unfinished work.
+// The search runs the rule for the triggers whose results the leader does not know. Those with
+// unfinished work come last. The following come first, and are all called *older* below:
+// - Triggers that are older than the rule, so that it has never run for them.
+// - Triggers without a stored admission request, which may borrow one from a rule whose objects
+//   this rule may take over.
+// - If the rule needs stored requests, triggers that want an object which belongs to somebody else.
 struct TriggerSearch {
   // The UIDs of the triggers to check. They are queued in portions, as a rule can match every Pod.
   std::vector<std::string> unqueued;
   std::set<std::string> queued;
-  // The triggers that are older than the rule come first. This is how many of them are still at the
-  // end of `unqueued`.
+  // How many entries at the end of `unqueued` are older triggers. The search takes entries from the
+  // end.
   std::size_t older_unqueued = 0;
   // The older triggers in `queued` that still have one of their first few attempts ahead of them.
   std::set<std::string> older_queued;
-  // Whether a revocation waits for the older triggers, which then take turns with the backlog.
+  // True if the deletion of an RBAC object waits for the older triggers. They are then queued with
+  // a higher urgency, so that routine work cannot delay the end of the access for long.
   bool delays_revocation = false;
-  // Whether some trigger still has one of its first few attempts ahead of it.
+  // True while some trigger of the search still has one of its first few attempts ahead of it.
   bool is_running = false;
 
   bool AwaitsOlderTriggers() const { return older_unqueued != 0 || !older_queued.empty(); }
@@ -71,20 +76,21 @@ struct ActiveRule {
   const TriggerRule* rule = nullptr;
   // When the rule began to match its triggers.
   Moment since;
-  // When the version that this leader has loaded was written.
+  // When the user wrote the version of the rule that this leader has loaded.
   Moment written;
   // When Portcullis first loaded the rule, in Unix seconds.
   std::int64_t followed_since = 0;
-  // Whether all of the rule's objects have been compared with the rule since then.
+  // True once all of the rule's objects have been compared with the rule since `followed_since`.
   bool is_compared = false;
-  // When the journal was upgraded from version 0.2 or earlier, in seconds, or 0.
+  // When the journal was upgraded from Portcullis 0.2 or earlier, in Unix seconds, or 0 if it never
+  // was.
   std::int64_t upgraded_at = 0;
-  // Whether the prediction of Kyverno (docs/holds.md) has just been turned off. Deletions that were
-  // already due are then left to the user.
+  // True if the controllers have just stopped predicting what Kyverno would delete (docs/holds.md).
+  // Deletions that were already due are then left to the user.
   bool holds_due_deletions = false;
-  // Whether this leader has once run the rule for all of its triggers.
+  // True once this leader has run the rule for all of its triggers.
   bool has_ended_first_pass = false;
-  // Whether this leader has loaded an earlier version of the rule.
+  // True if this leader has loaded an earlier version of the rule.
   bool saw_edit = false;
   // The resources of the rule's triggers, by API path.
   std::map<std::string, ResourcePtr> resources;
@@ -92,12 +98,13 @@ struct ActiveRule {
   unsigned incarnation = 0;
   // The record of the deleted rule with the same ID, if this leader has seen it go.
   std::optional<RuleRecord> predecessor;
-  // The IDs of the rules that this one is known to replace. It may use their stored requests.
+  // The IDs of the rules that this one is known to replace, as when a policy is renamed. It may use
+  // the admission requests that they have stored.
   std::set<std::string> replaced_rules;
   // The UIDs of triggers that seem to be gone, although the labels of the rule's objects name them.
   mutable std::shared_ptr<const std::set<std::string>> lost_triggers;
-  // Whether the rest of the current pass over all triggers can be skipped, because the rule mutates
-  // the same objects for every trigger and has done so once.
+  // True if the rest of the current pass over all triggers (a *sweep*) can be skipped, because the
+  // rule mutates the same objects for every trigger and has done so once.
   mutable bool is_sweep_done = false;
   // When the source of a clone changes, one job checks that the policy is still current. This is
   // the source's resourceVersion at the last such check, or 0.
@@ -108,8 +115,9 @@ struct ActiveRule {
   mutable std::set<std::string> searched_objects;
   // Searches this rule's triggers for heirs to the objects that other rules are about to delete.
   mutable TriggerSearch takeover_search;
-  // The ObjectRef::Key of each of those objects, by the ID of its rule. It is empty unless this
-  // rule needs the other rules' stored requests to find out whether it generates them.
+  // Maps the ID of another rule to the ObjectRef::Key of each of its objects that this rule may
+  // take over. It is empty unless this rule needs the other rules' stored admission requests to
+  // find out whether it generates those objects.
   std::map<std::string, std::shared_ptr<const std::set<std::string>>> offered_keys;
 
   // Returns when the policy was last written, in Unix seconds. For a policy from a file, it returns
@@ -126,7 +134,8 @@ void NoteDiscarded(Environment& env, const std::string& rule, const ObjectRef& t
 
 class TriggerQueue {
  public:
-  // The deletion of an object that a queued trigger may want too.
+  // A generated object whose deletion is put off, because a trigger that is still in the queue may
+  // generate the same object.
   struct WaitingDeletion {
     std::string uid;
     // The deletion waits for each item up to this Item::serial. It is 0 once they have all ended.
@@ -135,6 +144,7 @@ class TriggerQueue {
   // The work of one rule for one trigger.
   struct Item {
     std::shared_ptr<const ActiveRule> rule;
+    // Why the rule must run, as a set of Cause bits such as kCreated.
     unsigned causes = 0;
     // The earliest change of the trigger that this item handles, if there is one.
     Moment event = {};
@@ -145,27 +155,28 @@ class TriggerQueue {
     std::string request = {};
     // When a request or mutate-existing work was queued, in microseconds. Other items have 0.
     std::int64_t order = 0;
-    // Is called once `request` is finished or kept, so that its original record can be removed.
+    // The queue calls this once `request` is finished or stored for a retry, so that the webhook's
+    // record of the request can be removed.
     std::function<void()> done = {};
-    // Whether the item belongs to the rule's first pass over its triggers.
+    // True if the item belongs to the rule's first pass over its triggers.
     bool is_sweep = false;
     // A deleted trigger as the watch last showed it, as JSON, or empty.
     std::string last_state = {};
     // The bits of `causes` that remain only so that a failed write is retried.
     unsigned settled_causes = 0;
-    // Whether a TriggerSearch waits for this item.
+    // True if a TriggerSearch waits for this item.
     bool is_searched = false;
     // How many attempts have failed since that search queued the item.
     unsigned errors_in_search = 0;
-    // Whether the item waits for ActiveRule::heir_search before it deletes an object.
+    // True if the item waits for ActiveRule::heir_search before it deletes an object.
     bool awaits_heirs = false;
-    // Whether the item has nothing to do until one of `deletions` may go on.
+    // True if the item has nothing to do until one of `deletions` may go on.
     bool awaits_jobs = false;
     // Add raises the urgency according to the causes. It falls back to kBacklog when `serial`
     // becomes 0.
     controllers::Urgency urgency = controllers::Urgency::kBacklog;
-    // Add numbers the items. The number becomes 0 once the item has had its job, so that deletions
-    // no longer wait for it.
+    // Add numbers the items in the order of their arrival. The number becomes 0 once the item has
+    // run, so that deletions no longer wait for it.
     std::uint64_t serial = 0;
     std::vector<WaitingDeletion> deletions = {};
     // The ID of the rule whose stored request an earlier attempt has chosen to use, or empty.
@@ -193,8 +204,8 @@ class TriggerQueue {
     KeptTriggers& kept;
     GracePeriods& grace_periods;
     HeldObjects& held;
-    // The removed rules whose objects other rules may take over. Cluster-wide rules have the first
-    // claim on the `reserved` objects.
+    // The removed rules whose objects other rules may take over. The objects in `reserved` may be
+    // taken only by cluster-wide rules for now.
     const std::shared_ptr<const RemovedRuleSet>& removed_rules;
     const ReservedObjects& reserved;
     // The objects that loaded rules no longer generate, and others may take over. It is never null.
@@ -267,20 +278,25 @@ class TriggerQueue {
 
   // Returns the namespace of the item's policy, or "" for a cluster-wide or removed rule.
   static std::string TenantOf(const Item& item);
-  // Claims a job for the trigger's namespaced rules, if it has any. After kNone, or false, the
-  // trigger waits for such a job, and the caller must not call `done`.
+  // Namespaced rules may use only a few of the jobs. This reserves one for the trigger's waiting
+  // namespaced rules, if it has any, and returns which rules may run now. After kNone, the work
+  // queue calls Reconcile again when a job is free, and the caller must not call its `done`
+  // callback.
   Turn TakeTurn(const std::string& uid, const Work& work);
+  // Does the same for the trigger's failed work, if all of it belongs to namespaced rules. Returns
+  // false if the retry must wait, and the caller must then not call its `done` callback.
   bool TakeTurnToRetry(const std::string& uid, const Work& work);
-  // Returns whether deleting `object` would be a *revocation* that need not wait for other
-  // triggers: it is an RBAC object inside the Namespace that is its trigger, this leader has
-  // confirmed it, and the rule's first pass has ended.
+  // Returns true if deleting `object` would be a *revocation*, which ends access and so need not
+  // wait for other queued triggers. The object must be an RBAC object inside the Namespace that is
+  // its trigger, this leader must have seen the rule generate it, and the rule's first pass must
+  // have ended.
   bool IsRevocable(const ActiveRule& rule, const std::string& uid, const Downstream& object) const;
   bool HasRevocable(const ActiveRule& rule, const std::string& uid) const;
   // Returns the urgency that the causes of a new item call for.
   controllers::Urgency UrgencyOf(const std::string& uid, const Item& item) const;
   // Returns the highest urgency among the trigger's waiting items.
   static controllers::Urgency UrgencyOf(const Work& work);
-  // Notes that the item has had its job, so that it loses its urgency and delays no deletion.
+  // Notes that the item has run, so that it loses its urgency and delays no deletion.
   static void EndTurn(Item& item);
   // Adds the deletions that the run has put off to Item::deletions.
   void NoteWaitingDeletions(const RuleOutcome& outcome, Item& item);
@@ -297,10 +313,13 @@ class TriggerQueue {
   RuleTask TaskFor(const std::string& uid, const Item& item, const Trigger* known) const;
   std::vector<Predecessor> PredecessorsOf(const ActiveRule& active, const RuleTask& task,
                                           const std::string& uid) const;
-  // Adds the rules that offer objects to `active` and have stored a request for the trigger. The
-  // trigger may share such an object, although the object's labels name another trigger.
+  // Adds to `predecessors` the rules whose objects `active` may take over, if they have stored a
+  // request for the trigger. The trigger may share such an object, although the object's labels
+  // name another trigger.
   void AddOfferingRules(const ActiveRule& active, const std::string& uid,
                         std::vector<Predecessor>& predecessors) const;
+  // Makes the item wait for the rule's `heir_search`, and starts that search if the item's objects
+  // need a new one.
   void AwaitHeirs(const std::string& uid, const RuleTask& task, Item& item);
   // Returns the rule's item for this trigger that a search waits for, or null.
   const Item* SearchedItem(const ActiveRule& rule, const std::string& uid) const;

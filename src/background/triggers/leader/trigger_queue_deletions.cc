@@ -1,5 +1,6 @@
-// The work that TriggerQueue drops when its trigger is deleted. Without that, a pause would keep
-// every object that has come and gone.
+// The part of TriggerQueue that drops the waiting work of a deleted trigger, such as a finished
+// Pod. Without that, the queue would keep every object that comes and goes while the controllers
+// are paused.
 
 #include <algorithm>
 #include <string>
@@ -18,7 +19,9 @@ bool TriggerQueue::Has(const std::string& uid, const std::string& rule) const {
                                   std::ranges::any_of(found->second.failed, is_of_rule));
 }
 
-// A recorded request runs at least once, and the deletion of generated objects is never dropped.
+// Returns true if the item must still run although its trigger is gone: a recorded request runs at
+// least once, unless it only proves an update, and the deletion of generated objects is never
+// dropped.
 bool TriggerQueue::OutlivesTrigger(const std::string& uid, const Item& item) const {
   if ((item.done || !item.request.empty()) && (item.causes & kUpdateRecorded) == 0) return true;
   const TriggerRule* rule = item.rule->rule;
@@ -29,7 +32,8 @@ bool TriggerQueue::OutlivesTrigger(const std::string& uid, const Item& item) con
 }
 
 void TriggerQueue::OnDeleted(const std::string& uid) {
-  // The watch also reports a trigger that only begins to terminate, if Kyverno is predicted.
+  // The trigger may still exist: while the controllers imitate Kyverno, the watch reports a
+  // deletion as soon as the trigger begins to terminate.
   if (const auto found = work_.find(uid); found != work_.end())
     found->second.is_deleted = parts_.triggers.Find(uid) == nullptr;
   RetryFailed(uid);

@@ -1,4 +1,5 @@
-// How TriggerQueue combines the work of one rule for one trigger into a single item.
+// The part of TriggerQueue that merges duplicate work. If a Namespace is updated three times before
+// its rule gets to run, the three queue items become one that has the causes of all.
 
 #include <algorithm>
 #include <utility>
@@ -32,8 +33,8 @@ void TriggerQueue::Merge(std::vector<Item>& items, Item item) {
     if (std::ranges::count(same->deletions, deletion.uid, &WaitingDeletion::uid) == 0)
       same->deletions.push_back(std::move(deletion));
   }
-  // Equal requests need no further merging. A crash has left the request in two parts of the
-  // journal.
+  // Two items with the same admission request need no further merging. They exist because a crash
+  // has left the request in two parts of the journal.
   if (!item.request.empty()) return;
   const unsigned unsettled =
       (same->causes & ~same->settled_causes) | (item.causes & ~item.settled_causes);
@@ -41,7 +42,8 @@ void TriggerQueue::Merge(std::vector<Item>& items, Item item) {
   same->settled_causes = same->causes & ~unsettled;
   same->order = std::max(same->order, item.order);
   if (!item.last_state.empty()) same->last_state = std::move(item.last_state);
-  // Work that is kept in the journal no longer holds the checkpoint back.
+  // Work that is kept in the journal survives a change of leader, so its event no longer stops the
+  // saved position of the watch from advancing.
   for (Item* one : {&*same, &item}) {
     if (const auto is_kept = std::exchange(one->is_kept, nullptr); is_kept != nullptr && *is_kept) {
       one->event = {};
@@ -60,7 +62,8 @@ void TriggerQueue::Merge(std::vector<Item>& items, Item item) {
   if (same->event == Moment() ||
       (item.event != Moment() && item.event.version < same->event.version))
     same->event = item.event;
-  // A new cause mutates all targets again.
+  // A mutate-existing rule forgets which targets it has finished, because the new cause must mutate
+  // them all again.
   if (item.rule->rule != nullptr && !item.rule->rule->generates) return same->objects.clear();
   for (const Downstream& former : item.objects) {
     if (std::ranges::count(same->objects, former.uid, &Downstream::uid) == 0)

@@ -1,5 +1,6 @@
-// The part of TriggerQueue that decides which work goes first, and for which jobs a deletion waits.
-// docs/internals/controller-internals.md explains both.
+// The part of TriggerQueue that decides which work goes first, such as revoking a RoleBinding. It
+// also delays the deletion of a generated object until earlier queued triggers, which may need the
+// object, have run. docs/internals/controller-internals.md explains both.
 
 #include <algorithm>
 #include <cstdint>
@@ -69,11 +70,13 @@ void TriggerQueue::NoteWaitingDeletions(const RuleOutcome& outcome, Item& item) 
 }
 
 void TriggerQueue::ResumeDeletions() {
-  // The lowest serial among the unfinished items of each tenant. Cluster-wide rules have the key
-  // "".
+  // The lowest serial among the unfinished items of each *tenant*, which is the namespace of the
+  // item's policy. Cluster-wide rules have the key "".
   std::map<std::string, std::uint64_t> oldest;
   ForEach([&oldest](const ObjectRef& trigger, const Item& item) {
-    // Only a generate rule can want an object, and only for a trigger that exists.
+    // Skip the items that cannot need an object which is about to be deleted: those that have
+    // already run, those whose trigger is unknown, and those whose rule is removed or generates
+    // nothing.
     if (item.serial == 0 || trigger.resource == nullptr || item.rule->rule == nullptr ||
         !item.rule->rule->generates)
       return;

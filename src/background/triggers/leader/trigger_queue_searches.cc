@@ -1,4 +1,6 @@
-// The part of TriggerQueue that runs each TriggerSearch.
+// The part of TriggerQueue that runs each TriggerSearch. Before a generated object is deleted, such
+// as a Secret that several Pods share, a search runs the rule for other triggers to find an *heir*:
+// a trigger that still needs the object.
 
 #include <algorithm>
 #include <cstddef>
@@ -97,7 +99,9 @@ const TriggerQueue::Item* TriggerQueue::SearchedItem(const ActiveRule& rule,
 
 void TriggerQueue::Advance(const std::shared_ptr<const ActiveRule>& rule, TriggerSearch& search) {
   constexpr std::size_t kMostAtOnce = 200;
-  constexpr unsigned kAwaitedAttempts = 6;  // without the usual backoff
+  // The search keeps running for this many failed attempts of a trigger, and retries them without
+  // the usual backoff.
+  constexpr unsigned kAwaitedAttempts = 6;
   std::size_t awaited = 0;
   const std::set<std::string> older = std::exchange(search.older_queued, {});
   std::erase_if(search.queued, [&](const std::string& uid) {

@@ -1,4 +1,6 @@
-// The part of TriggerQueue that builds the RuleTask, which tells a job about its rule and trigger.
+// The part of TriggerQueue that builds the RuleTask: a copy of what a worker thread must know to
+// run one rule for one trigger, such as a new Namespace. That includes the rule's *predecessors*,
+// which are other rules whose objects it may take over, as when a policy is renamed.
 
 #include <algorithm>
 #include <string>
@@ -38,8 +40,9 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   task.offered = parts_.offered;
   task.rule_written = active.WrittenAt();
   task.state = parts_.states.Of(owner);
-  // Each new hold makes the store collect all held updates again, so a migration must not ask for
-  // them in every run.
+  // The list of all held updates (those that wait for the user's approval) is rebuilt after each
+  // new hold. During a migration from Kyverno, which makes many holds, a run therefore gets the
+  // list only if its trigger has no objects yet.
   if (!prediction.FindsHoldsAgain() || task.state.objects.empty())
     task.migration.all_held_updates = parts_.store.HeldUpdates();
   for (Downstream former : item.objects) {
@@ -100,7 +103,8 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   if (task.state.request.empty() && item.is_searched) AddOfferingRules(active, uid, predecessors);
   if (task.state.request.empty() && task.Has(kInherits))
     InheritRequest(predecessors, item.predecessor, task);
-  // A request that the rule has recorded itself is no guess, whatever its predecessors have.
+  // If the rule has recorded the trigger's request itself, that request is certainly right. The
+  // rule may then take objects over even if its predecessors have stored other requests.
   const bool has_own_request =
       !task.is_request_inherited && known != nullptr &&
       Moment{known->written.by_anyone, known->created.version} > active.since;
@@ -115,7 +119,8 @@ std::vector<Predecessor> TriggerQueue::PredecessorsOf(const ActiveRule& active,
   // `removed` is null for a rule that is still loaded.
   const auto add = [&](const std::string& id, const RuleRecord* removed) {
     const TriggerState& state = parts_.states.Of({id, uid});
-    // That rule may have gone just after it took the objects over.
+    // A rule that was removed just after it took the objects over may have only its provisional
+    // copy of the request, `offered_request`.
     const bool has_only_offer = state.request.empty() && !state.objects.empty();
     Predecessor one{id, has_only_offer ? state.offered_request : state.request};
     for (const Downstream& object : state.objects) {
@@ -132,7 +137,9 @@ std::vector<Predecessor> TriggerQueue::PredecessorsOf(const ActiveRule& active,
   for (const std::string& id : active.replaced_rules) {
     if (std::ranges::count(out, id, &Predecessor::rule) == 0) add(id, nullptr);
   }
-  // In a merge, the trigger may also share an object of a rule that has not been replaced yet.
+  // When policies are merged, the trigger may also share an object of a second removed rule that is
+  // not known to be replaced yet. So a predecessor without objects is dropped if its request
+  // disagrees with that rule's, unless the predecessor is identical to this rule.
   std::erase_if(out, [&](const Predecessor& one) {
     const auto disagrees = [&](const auto& removed) {
       const TriggerState& state = parts_.states.Of({removed.first, uid});

@@ -1,4 +1,5 @@
-// The part of TriggerQueue that keeps namespaced rules from occupying all jobs.
+// The part of TriggerQueue that keeps namespaced policies from occupying all jobs, so that one
+// namespace (a *tenant*) cannot delay cluster-wide policies or other namespaces for long.
 
 #include <algorithm>
 

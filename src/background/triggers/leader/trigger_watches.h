@@ -30,7 +30,7 @@ struct Trigger {
   Moment created;
   // When the object was last written, according to its managedFields.
   LastWrite written;
-  // Whether one of our rules has created the object. An object that is older than the watch counts
+  // True if one of our rules has created the object. An object that is older than the watch counts
   // as ours if it has the labels of a generated object.
   mutable bool is_own = false;
   bool is_terminating = false;
@@ -55,7 +55,7 @@ class TriggerWatches {
     Type type = Type::kCreated;
     ObjectRef object;
     Trigger trigger;
-    // Whether one of our rules has made this creation or update.
+    // True if one of our rules has made this creation or update.
     bool is_own = false;
     // For a deletion, the object as the watch event showed it, or null if there was no such event.
     // It is valid only during the callback.

@@ -1,3 +1,6 @@
+// Finds the generated objects that their rule neither updates nor deletes, such as a Secret from a
+// backup whose Namespace has a new UID, and adds them to `portcullis triggers list`.
+
 #include "background/triggers/leader/unattended_objects.h"
 
 #include <algorithm>
@@ -49,8 +52,9 @@ void UnattendedObjects::ListLeftBehind(const TriggerRule& rule, Backlog& out) co
       if (!(is_applied || object.left_because || object.is_kept) ||
           parts_.held.Has(rule.id, object.ref))
         continue;
-      // A rule that was edited to match another kind no longer watches the triggers of its objects.
-      // ListWithoutTrigger lists only the objects that are not paired.
+      // A paired object may lack a watched trigger because its rule was edited to match another
+      // kind. If it is a copy or irreplaceable, it is listed here, because ListWithoutTrigger lists
+      // only objects that are not paired (never seen together with their trigger).
       const bool is_copy = object.left_because == Reason::kIsCopy;
       const bool has_trigger =
           parts_.triggers.Find(owner.trigger_uid) != nullptr ||

@@ -1,3 +1,6 @@
+// Finishes the work that Kyverno has left pending at a migration. It reads Kyverno's UpdateRequest
+// objects, queues the rules that they name, and then deletes them.
+
 #include "background/triggers/leader/update_requests.h"
 
 #include <algorithm>
@@ -23,6 +26,7 @@ constexpr std::uint64_t kUpdateRequestsRetry = 1000;
 
 using DatedNames = std::vector<std::pair<Moment, std::string>>;
 
+// Returns the creation time and name of each object of `resource` in `ns`, oldest first.
 base::Result<DatedNames> OldestFirst(ClusterClient& client, const ApiResource& resource,
                                      const std::string& ns) {
   DatedNames out;
@@ -67,8 +71,8 @@ base::Result<std::vector<RequestedWork>> WorkWithoutRequest(ClusterClient& clien
   if (ref.name.empty()) {
     PC_ASSIGN(ref.name, FindByUid(client, *resource, ref.ns, uid));
   }
-  // Kyverno was about to update the generated objects, so the update needs no approval. Random
-  // values stay.
+  // Kyverno was about to update the generated objects, so the run counts as a change of their
+  // source, which needs no approval. A rule with random values only resyncs, so that they stay.
   const unsigned cause = rule.is_volatile ? kResync : kSourceChanged;
   if (ref.is_valid()) out.push_back({rule.id, ref, uid, cause | kOnceCreated | kOnceUpdated});
   return out;

@@ -1,3 +1,7 @@
+// Converts the *checkpoint* to and from JSON. It is stored in a Secret, and tells the next leader
+// which rules and watch events are handled, and which generated objects are *paired*: seen while
+// their trigger existed, so that they may be deleted with it.
+
 #include "background/triggers/model/checkpoint.h"
 
 #include "json/json.h"
@@ -8,7 +12,7 @@ using doc::Value;
 
 namespace {
 
-// HashOf has 60 bits, so it fits a JSON integer.
+// Returns a hash as a JSON integer. It fits, because HashOf has only 60 bits.
 Value HashValue(std::uint64_t hash) { return Value::Int(static_cast<std::int64_t>(hash)); }
 std::uint64_t StoredHash(const Value& value) {
   return value.is_int() ? static_cast<std::uint64_t>(value.as_int()) : 0;

@@ -41,9 +41,9 @@ struct RuleRecord {
   std::int64_t digest = 0;
   // The digest of what the rule matches. If that changes, `since` starts again.
   std::int64_t match_digest = 0;
-  // Whether the rule's generated objects are deleted when the rule is removed.
+  // True if the rule's generated objects are deleted when the rule is removed.
   bool deletes = false;
-  // Whether the rule has a `cloneList`.
+  // True if the rule has a `cloneList`.
   bool clones_list = false;
   std::string policy_uid;
   // The removal of the rule is confirmed, so this record has the rule's final settings.

@@ -1,3 +1,7 @@
+// Inspects and builds generated objects, which Kyverno calls *downstreams*. Their labels tell which
+// rule and trigger they belong to, and their managedFields tell whether a user has edited, copied
+// or restored them. "Others" are all field managers except Portcullis and Kyverno.
+
 #include "background/triggers/model/downstream.h"
 
 #include <algorithm>
@@ -33,11 +37,14 @@ bool IsControllerKey(std::string_view key) {
                              [key](std::string_view prefix) { return key.starts_with(prefix); });
 }
 
+// Returns true for the generate.kyverno.io labels that link an object to its rule, trigger and
+// source.
 bool IsLinkLabel(const Value& key) {
   return key.is_string() && key.as_string().starts_with(kGeneratePrefix) &&
          !IsControllerKey(key.as_string());
 }
 
+// Returns the object's body or its metadata, for comparing. The metadata lacks the link labels.
 Value ContentOfPart(const Value& object, ObjectPart part, base::Arena& arena) {
   const Value content = ContentOf(object, arena);
   if (part == ObjectPart::kBody) return doc::WithoutEntry(arena, content, "metadata");
@@ -90,6 +97,7 @@ std::vector<Value> EntriesOfOthers(const Value& object, ObjectPart part) {
   return out;
 }
 
+// Returns a hash of which fields this part has, and of which ones other field managers own.
 std::uint64_t LayoutOfPart(const Value& object, ObjectPart part) {
   base::Arena arena;
   std::uint64_t out = HashOf(ShapeOf(ContentOfPart(object, part, arena), arena));
@@ -113,6 +121,8 @@ bool IsOfRestore(const Value& entry) {
   });
 }
 
+// Returns true if this entry of managedFields comes from an edit, as opposed to the restore of a
+// backup that has created the object.
 bool IsOfEdit(const Value& entry, const Value& object) {
   return !IsOfRestore(entry) || SecondsOf(entry.StringAt("time")) > CreationOf(object).seconds;
 }
@@ -124,7 +134,8 @@ bool HasEditOfOthers(const Value& object, ObjectPart part) {
                              [&](const Value& entry) { return IsOfEdit(entry, object); });
 }
 
-// `field` is "labels" or "annotations".
+// Returns true if another field manager has set this label or annotation, other than by restoring a
+// backup. `field` is "labels" or "annotations".
 bool IsValueEdited(const Value& object, std::string_view field, std::string_view key) {
   return std::ranges::any_of(
       EntriesOfOthers(object, ObjectPart::kMetadata), [&](const Value& entry) {
@@ -178,6 +189,8 @@ std::vector<Value> StandingEdits(const Value& object) {
   return out;
 }
 
+// Returns true if managedFields show a write by Portcullis or Kyverno no earlier than `time` before
+// the object's creationTimestamp. Otherwise the object is probably a copy or from a backup.
 bool IsOriginalIfAdmissionTook(std::chrono::seconds time, const Value& object) {
   const LastWrite write = LastWriteOf(object);
   return write.by_controllers && write.of_controllers + time.count() >= CreationOf(object).seconds;

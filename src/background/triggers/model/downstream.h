@@ -107,8 +107,8 @@ struct Downstream {
   bool may_have_unknown_heir = false;
   // The queue may still have another trigger that generates the object, so its deletion must wait.
   bool may_have_queued_heir = false;
-  // The object's update is *held*: it waits for the user's approval. Holds are stored per trigger,
-  // so the object cannot pass to its heir until its hold has been stored for the heir too.
+  // True if the object cannot pass to `heir` yet. Its update is *held* (waits for the user's
+  // approval), and that fact is stored per trigger, so it must first be stored for the heir too.
   bool heir_lacks_hold = false;
   // The watch shows that somebody has edited the object or applied a manifest over it, as defined
   // by IsAppliedByOthers.
@@ -128,8 +128,8 @@ struct Downstream {
   bool is_of_deleted_policy = false;
   // Why the object stays, although its trigger exists and its rule no longer generates it.
   std::optional<Reason> left_because = {};
-  // The rule keeps the object without generating it, and another rule may take it over. Either
-  // `is_kept` is set, or the object was removed from a GeneratingPolicy with a selector.
+  // True if the object stays although its rule no longer generates it, and another rule may take it
+  // over. Either `is_kept` is set, or a GeneratingPolicy with a selector has stopped generating it.
   bool is_dropped = false;
   // The object would have been deleted, but is irreplaceable (irreplaceable.h).
   bool is_kept = false;
@@ -166,9 +166,8 @@ std::string_view GenerateLabel(const doc::Value& object, std::string_view name);
 // Returns whether the object is an original whose admission took at most a second, or which the
 // controllers have written again since.
 bool IsOriginal(const doc::Value& object);
-// Returns whether the object is an original if its admission took as long as the API server allows.
-// That is also true for a copy with the managedFields of an original that is less than a minute
-// old.
+// Like IsOriginal, but allows for the slowest admission that the API server permits, a minute. So
+// it is also true for a copy with the managedFields of an original that is less than a minute old.
 bool MayBeOriginal(const doc::Value& object);
 // Returns whether the object counts as an original in a decision about its deletion, hold or
 // pairing. In doubt an RBAC object does, because access must end. Any other object may have a

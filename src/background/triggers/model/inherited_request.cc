@@ -1,3 +1,7 @@
+// When a policy is renamed or merged, a new rule takes over the objects of old rules, its
+// *predecessors*. This decides whose stored admission request it may use, so that a RoleBinding
+// still names the right user. A *twin* is the same rule under another policy name.
+
 #include "background/triggers/model/inherited_request.h"
 
 #include <algorithm>
@@ -82,7 +86,8 @@ bool LacksRequestFor(const TriggerRule& successor, const TriggerStates& states, 
 }
 
 void BarOtherRequests(const std::vector<Predecessor>& predecessors, RuleTask& task) {
-  // A new request replaces those of all predecessors.
+  // Nothing is barred for a run with a new admission request, because that replaces the requests of
+  // all predecessors.
   if (!DependsOnRequest(*task.rule) || !task.request.empty() || task.state.request.empty()) return;
   for (const Predecessor& one : predecessors) {
     if (RequestsAgree(*task.rule, one.request, task.state.request)) continue;

@@ -1,3 +1,6 @@
+// Protects generated objects whose data cannot be generated again, such as PersistentVolumeClaims
+// and Secrets with random passwords.
+
 #include "background/triggers/model/irreplaceable.h"
 
 #include <algorithm>

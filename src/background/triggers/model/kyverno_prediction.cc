@@ -1,4 +1,6 @@
-// Paths in comments are those of Kyverno 1.19, below pkg/.
+// Decides what to do with a generated object during a migration from Kyverno. It starts from our
+// own decision, and *holds* an update or deletion (leaves it to the user) if Kyverno would not make
+// it. Paths in comments are those of Kyverno 1.19, below pkg/.
 
 #include "background/triggers/model/kyverno_prediction.h"
 
@@ -16,8 +18,8 @@ class Predictor : private Situation {
   Decision Run() const {
     const Decision own = DecideWithoutHolds(Widened());
     if (own.action == Action::kRestoreMetadata) return {Action::kLeave, Reason::kKeepsValues};
-    // The update stays held, even after the creation of a trigger that would take the edited object
-    // over.
+    // A user has edited an object with random values, and its rule is gone. The update stays held,
+    // even after the creation of a trigger that would take the object over.
     if (own.action == Action::kYield && owner == Owner::kAbandoned && history == History::kEdited)
       return {Action::kHoldUpdate, Reason::kEditOfRandomValues};
     if (own.action == Action::kOverwrite) {
@@ -84,7 +86,8 @@ class Predictor : private Situation {
   // Takes an object that would be deleted for `reason` if Kyverno were not predicted. Returns true
   // if this leader has seen a cause for which Kyverno would delete it too.
   bool SawCauseOfDeletion(Reason reason) const {
-    // Kyverno deletes what a GeneratingPolicy has in its memory (background/gpol).
+    // When a GeneratingPolicy is removed, Kyverno deletes only the objects that it has in its
+    // memory (background/gpol).
     if (upkeep == Upkeep::kRemoved) return !is_unknown_to_kyverno && !(IsCel() && IsHeld());
     // If the object has a grace period, the cause was checked when that period began.
     if (HasPeriod()) return true;
@@ -144,8 +147,9 @@ bool RunEvidence::RunsInKyverno() const {
          (!task.request.empty() || update_matches || task.Has(kCreated) || is_updated);
 }
 
-// Kyverno remembers the objects of a GeneratingPolicy by UID, and not the new one of an object that
-// it restores (background/gpol/dynamic_watcher.go).
+// Kyverno remembers the objects of a GeneratingPolicy by UID. When it restores a deleted clone, it
+// does not note the new UID, and so stops following the source
+// (background/gpol/dynamic_watcher.go).
 bool RunEvidence::FollowsSourceOfCreated(const doc::Value& source, bool has_existed) const {
   const bool is_restored = task.rule->is_cel() && !task.IsFresh() &&
                            !task.Has(kRuleChanged | kTriggerChanged | kUpdateRecorded) &&

@@ -1,3 +1,7 @@
+// Decides whether a rule overwrites, deletes or leaves an existing object, such as a generated
+// Secret that a user has edited, and words the reason. A change can also be *held*: left to the
+// user, because Kyverno would not have made it.
+
 #include "background/triggers/model/object_decision.h"
 
 #include <optional>
@@ -7,6 +11,8 @@
 namespace portcullis::background {
 namespace {
 
+// Makes the decision for a cluster that has never run Kyverno. It inherits from Situation only to
+// read the fields by their plain names.
 class Decider : private Situation {
  public:
   explicit Decider(const Situation& situation) : Situation(situation) {}
@@ -81,8 +87,9 @@ class Decider : private Situation {
     // An unrelated update of the trigger does not cut a grace period short. Without the trigger,
     // nothing shows whether the cause of the period still holds.
     if (HasPeriod() && !is_gone) return DeleteAfterGrace(Reason::kNoLongerGenerated);
-    // A possible hold counts only if the rule would delete the object. If the rule keeps its
-    // objects when it stops matching, no earlier leader can have held a deletion.
+    // A deletion that an earlier leader may have held (left to the user) is resumed only if the
+    // rule would delete the object. If the rule keeps its objects when it stops matching, no
+    // earlier leader can have held a deletion.
     if (IsHeld() && !is_gone && (matches_every_request || Matches()))
       return DeleteAfterGrace(Reason::kNoLongerGenerated);
     if (is_gone || !IsObsolete()) return {Action::kLeave, Reason::kKeptByRule};
@@ -95,8 +102,8 @@ class Decider : private Situation {
   }
 
   bool IsObsolete() const {
-    // A condition such as "no such object exists yet" turns false because the rule has generated
-    // the object.
+    // The object is not obsolete if a condition such as "no such object exists yet" has turned
+    // false because the rule has generated it. Nor is it if it has only dropped out of a `foreach`.
     if (result == Result::kNoMatchByOwnOutput || (Matches() && form == Form::kLoop)) return false;
     const bool is_steady =
         IsAnyOf(result, Result::kOthers, Result::kNoMatch, Result::kNoMatchByNamespace);

@@ -44,7 +44,7 @@ struct Situation {
     kRemoved,
     kCount
   };
-  // Whether the rule runs because it is new (kIntroduced) or has been edited.
+  // Says whether the rule runs because it is new (kIntroduced) or has been edited.
   enum class RuleChange : std::uint8_t { kNone, kIntroduced, kEdited, kCount };
 
   // What has just happened to the trigger.
@@ -136,7 +136,7 @@ struct Situation {
     kReleased,
     kCount
   };
-  // Whether the object's random values and times, such as a password, are due to be replaced.
+  // Says whether the object's random values and times, such as a password, are due to be replaced.
   enum class Values : std::uint8_t {
     // The rule uses neither random values nor the time.
     kRepeatable,
@@ -147,7 +147,7 @@ struct Situation {
     kCount
   };
 
-  // Whether the prediction of Kyverno is on.
+  // True if the controllers predict what Kyverno would do.
   bool kyverno_compat = false;
 
   Form form = Form::kOneObject;
@@ -198,7 +198,7 @@ struct Situation {
 
 // A target that a mutate-existing rule would change.
 struct TargetSituation {
-  // Whether the prediction of Kyverno is on.
+  // True if the controllers predict what Kyverno would do.
   bool kyverno_compat = false;
   // The mutating policy is namespaced, and a cluster-wide policy has generated the target.
   bool is_of_cluster_policy = false;
@@ -208,7 +208,7 @@ struct TargetSituation {
   bool is_unlisted = false;
   // The rule runs because of a request that Kyverno may have ignored.
   bool may_be_exempt = false;
-  // It is false if Kyverno would not run the rule now, for example for lack of a request.
+  // False if Kyverno would not run the rule now, for example for lack of a request.
   bool matches_in_kyverno = true;
   // An earlier run has held the change, and no request has ended that hold.
   bool is_held = false;

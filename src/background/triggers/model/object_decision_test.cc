@@ -1,3 +1,7 @@
+// Tests the decision to overwrite, delete or leave a generated object. It checks safety invariants
+// for every combination of inputs, and then the cases in the docs. A *hold* leaves a change to the
+// user, because Kyverno would not have made it.
+
 #include "background/triggers/model/object_decision.h"
 
 #include <gtest/gtest.h>

@@ -1,3 +1,6 @@
+// Extracts from an evaluation's API calls which objects a generate rule has read, such as the
+// Secret that it clones, so that the leader can watch them.
+
 #include "background/triggers/model/rule_lookups.h"
 
 #include <algorithm>
@@ -15,7 +18,8 @@ namespace {
 
 using doc::Value;
 
-// `answer` is an object, a list of them, or the items that a GlobalContextEntry holds.
+// Returns true if `answer` has an object that the policy with this name has generated. `answer` is
+// an object, a list of them, or the items that a GlobalContextEntry holds.
 bool HasOutputOf(const Value& answer, std::string_view policy) {
   const auto is_output = [policy](const Value& object) {
     return object.is_map() && LabelsOf(object).StringAt(kPolicyNameLabel) == policy;

@@ -99,15 +99,16 @@ struct Predecessor {
   // The AdmissionRequest for which it generated the objects, as JSON, or empty if none is stored.
   std::string request;
   std::vector<ObjectRef> objects = {};
-  // Whether the successor is the same rule, apart from the policy's name.
+  // True if the successor is the same rule, apart from the policy's name.
   bool is_identical = false;
-  // Whether the predecessor needed that request to generate the objects again.
+  // True if the predecessor needed that request to generate the objects again.
   bool needs_request = false;
-  // Whether the successor is known to replace this rule. `objects` may then be empty. Two Pods can
-  // share one pull secret, and its labels name only one of them.
+  // True if the successor is known to replace this rule. `objects` may then be empty, because two
+  // Pods can share one pull secret, and its labels name only one of them.
   bool is_replaced = false;
-  // During a search: the ObjectRef::Key of each object that this rule has given up for any trigger,
-  // since the searched trigger may share it. Otherwise null.
+  // The ObjectRef::Key of each object that this rule has given up for any trigger, since this
+  // trigger may share it. It is null except during a search for a trigger that wants such an
+  // object.
   std::shared_ptr<const std::set<std::string>> given_up = {};
 };
 
@@ -123,7 +124,7 @@ struct MigrationFacts {
   std::int64_t upgraded_at = 0;
   // This number changes when the rule is deleted and created again.
   unsigned incarnation = 0;
-  // Whether this leader has loaded an earlier version of the rule.
+  // True if this leader has loaded an earlier version of the rule.
   bool saw_rule_edit = false;
   // The deleted trigger as the watch last showed it, as JSON. Empty if no watch has shown it.
   std::string last_state = {};
@@ -155,11 +156,11 @@ struct RuleTask {
   // ApiResource::name, such as "secrets". Only those that this leader has not listed yet are
   // included.
   std::map<std::string, Pairing> unlisted = {};
-  // Whether `state.request` comes from a Predecessor.
+  // True if `state.request` is borrowed from a Predecessor.
   bool is_request_inherited = false;
-  // Whether this rule is known to replace that Predecessor.
+  // True if this rule is known to replace that Predecessor.
   bool replaces_predecessor = false;
-  // Whether the run is part of a search among all triggers for one that wants an object.
+  // True if the run is part of a search among all triggers for one that wants an object.
   bool is_searched = false;
   // The targets that an earlier attempt has finished.
   std::vector<Downstream> mutated = {};
@@ -188,7 +189,7 @@ struct RuleTask {
   // be wanted by triggers for which the rule has never run.
   std::int64_t rule_written = 0;
   bool has_grace_period = false;
-  // Whether the first few attempts, which follow each other quickly, have all failed.
+  // True if the first few attempts, which follow each other quickly, have all failed.
   bool quick_retries_exhausted = false;
   bool is_last_quick_attempt = false;
   // The resourceVersion in which the watch shows the trigger, if it does.
@@ -201,8 +202,8 @@ struct RuleTask {
   // When a source changes, the first job checks that the policy is still current. This is the
   // source's resourceVersion at the last such check, so the jobs for other clones can skip theirs.
   std::int64_t checked_source = 0;
-  // Whether the journal can store notes about the objects, such as their holds. It is false for
-  // `scan --plan`, which has no journal.
+  // True if the journal can store notes about the objects (*marks*), such as their holds. It is
+  // false for `scan --plan`, which has no journal.
   bool stores_marks = false;
   // The UIDs of the objects that users have made their own by applying a manifest, for all rules.
   std::shared_ptr<const std::set<std::string>> applied = {};
@@ -211,8 +212,8 @@ struct RuleTask {
   std::int64_t rule_version = 0;
   MigrationFacts migration = {};
 
-  // Returns true if the loaded rule with the ID `owner` offers the object with this UID to this
-  // rule.
+  // Returns true if the loaded rule with the ID `owner` has given up the object with this UID, and
+  // this rule may take it over.
   bool IsOffered(const std::string& owner, std::string_view uid) const {
     return offered != nullptr && owner != rule->id && offered->contains(owner) &&
            offered->at(owner).contains(std::string(uid)) && HasScopeOf(*rule, owner);
@@ -255,20 +256,20 @@ struct RuleOutcome {
   std::optional<base::Error> error;
   bool matched = false;
   bool has_written = false;
-  // Whether the run got as far as listing targets.
+  // True if the run got as far as listing targets.
   bool has_listed = false;
-  // Whether the run has read the trigger and found that it exists.
+  // True if the run has read the trigger and found that it exists.
   bool has_trigger = false;
-  // Whether the run has treated the trigger as deleted, even if it failed afterwards.
+  // True if the run has treated the trigger as deleted, even if it failed afterwards.
   bool takes_trigger_for_deleted = false;
-  // Whether the task's request updates the trigger itself, as opposed to a subresource.
+  // True if the task's request updates the trigger itself, as opposed to a subresource.
   bool is_update = false;
-  // Whether a deletion must wait until the rule has run for older triggers, which may need the
+  // True if a deletion must wait until the rule has run for older triggers, which may need the
   // object.
   bool awaits_heirs = false;
   // The UIDs of the objects whose deletion waits until the jobs of other triggers have ended.
   std::vector<std::string> waiting_deletions;
-  // Whether `waiting_deletions` is the only reason why the run has ended with a transient error.
+  // True if `waiting_deletions` is the only reason why the run has ended with a transient error.
   bool only_deletions_wait = false;
   // The ID of the rule that the run has chosen among RuleTask::predecessors.
   std::string predecessor;
@@ -278,23 +279,23 @@ struct RuleOutcome {
   // The ObjectRef::Key of each object in RuleTask::without_request that the rule seems to generate.
   // It is nullopt if the run has not checked that.
   std::optional<std::set<std::string>> likely_objects;
-  // Whether the run has tried to take an object over, even if it must first wait until the journal
+  // True if the run has tried to take an object over, even if it must first wait until the journal
   // has stored the object's holds. It is set only while the prediction is on.
   bool wants_takeover = false;
-  // Whether the generated objects must stay when the trigger is deleted.
+  // True if the generated objects must stay when the trigger is deleted.
   bool unpairs = false;
   // If this reason is set, the request is not tried again. It must be a string literal.
   std::string_view why_discarded;
-  // Whether the rule must later recreate an object that it deletes, such as a clone whose source is
+  // True if the rule must later recreate an object that it deletes, such as a clone whose source is
   // missing or a binding whose role changes.
   bool must_recreate = false;
   // The run has stopped early, so `obsolete` may be incomplete.
   bool is_cut_short = false;
-  // Whether a retry only needs to repeat the writes that were refused.
+  // True if a retry only needs to repeat the writes that were refused.
   bool only_refusals_remain = false;
   // The run has decided about every object, so a hold that is not in `held` has ended.
   bool has_decided_all = false;
-  // Whether the generated objects stay without having been brought up to date.
+  // True if the generated objects stay without having been brought up to date.
   bool falls_behind = false;
   // The trigger's resourceVersion if the run has generated all random values anew, and otherwise 0.
   std::int64_t drawn_version = 0;

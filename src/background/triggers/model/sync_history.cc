@@ -1,3 +1,6 @@
+// Works out why a generated object differs from its rule: a user has edited it, the object that it
+// is cloned from has changed, or its update is *held* (waits for the user's approval).
+
 #include "background/triggers/model/sync_history.h"
 
 #include <algorithm>
@@ -33,6 +36,8 @@ bool LooksEdited(const SyncHistory::Inputs& in) {
                        in.task.rule_version});
 }
 
+// Returns the hashes that `live` had when it last agreed with its rule, as far as this leader or
+// the previous one knows them.
 Fingerprint LastFingerprint(const RuleTask& task, const ObjectRef& ref, const Value& live) {
   const std::string uid(MetadataField(live, "uid"));
   if (const Downstream* known = task.state.Find(uid)) return known->synced;
@@ -42,6 +47,8 @@ Fingerprint LastFingerprint(const RuleTask& task, const ObjectRef& ref, const Va
   return {.layout = FieldLayout::Of(live).AsStored(&stored->second)};
 }
 
+// Compares the object with `synced`, its hashes from when it last agreed with its rule. Returns
+// whether its body, its metadata or its source has been edited since, or nothing.
 Situation::History EditOf(const SyncHistory::Inputs& in, const Fingerprint& synced) {
   using enum Situation::History;
   if (synced.is_known()) {
@@ -88,8 +95,8 @@ SyncHistory SyncHistory::Of(const Inputs& in) {
   const std::string uid(MetadataField(in.live, "uid"));
   const Fingerprint synced = in.is_own ? LastFingerprint(in.task, in.ref, in.live) : Fingerprint();
   const Situation::History edit = EditOf(in, synced);
-  // The journal may say only that this trigger has held some update, so the update of another
-  // owner's object stays held.
+  // The update of another rule's or trigger's object stays held (left to the user) if this trigger
+  // has held any update, because the journal may not say which one.
   if (!in.is_own && !in.prediction.FindsHoldsAgain() &&
       (in.task.state.marks.is_behind || in.task.StoredHoldOf(uid) != nullptr))
     return {kUpdateHeld};
@@ -97,7 +104,8 @@ SyncHistory SyncHistory::Of(const Inputs& in) {
 
   if (const auto hold = in.task.state.marks.held_updates.find(uid);
       hold != in.task.state.marks.held_updates.end()) {
-    // Random values never agree with the rule, but an edit can be taken back.
+    // A held edit ends when the user takes it back. With random values, only the stored hashes can
+    // show that, because the object never agrees with the rule's output.
     if (hold->second.is_edit)
       return is_random && synced.is_known() && edit != kEdited ? SyncHistory{edit}
                                                                : SyncHistory{kEdited, true};
@@ -110,7 +118,8 @@ SyncHistory SyncHistory::Of(const Inputs& in) {
   if (!in.task.migration.needs_comparison || synced.is_known() || (is_random && in.is_own))
     return {edit};
   if (IsWrittenByOthers(in.live) || !HasChangedSinceStart(in)) return {kUpdateHeld};
-  // The checkpoint shows that a field was removed, whatever else has changed.
+  // The hashes from the previous leader show that a field was removed. That is an edit, whatever
+  // else has changed.
   if (edit == kEdited && synced.layout && synced.layout->body != FieldLayout::Of(in.live).body)
     return {edit};
   return {in.task.Has(kSourceChanged) ? kSourceEdited : kInSync};
@@ -125,7 +134,8 @@ bool IsTakenByUser(const RuleTask& task, const ObjectRef& ref, const Value& live
   const Downstream unlisted{ref, uid};
   const Downstream* known = task.state.Find(uid);
   if (known == nullptr) known = &unlisted;
-  // A hold that is not listed yet may only wait for the recorded update, which deletes at once.
+  // A deletion that is held but not listed yet does not protect an RBAC object or a clone. It may
+  // only be waiting for the trigger's recorded update, which deletes the object at once.
   const auto hold = task.state.holds.find(ref.Key());
   const bool may_be_revoked = hold != task.state.holds.end() && hold->second.announce_at != 0 &&
                               hold->second.decision.reason != Reason::kSourceMissing &&

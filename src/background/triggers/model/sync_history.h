@@ -29,9 +29,9 @@ struct SyncHistory {
     const doc::Value& wanted;
     // The object that the rule clones, or null if the rule does not clone.
     const doc::Value& source;
-    // Whether `live` belongs to this rule and this trigger.
+    // True if `live` belongs to this rule and this trigger.
     bool is_own;
-    // Whether `wanted` may have random values or times, so that it cannot be compared with `live`.
+    // True if `wanted` may have random values or times, so that it cannot be compared with `live`.
     bool is_volatile;
   };
   static SyncHistory Of(const Inputs& inputs);

@@ -1,3 +1,7 @@
+// The time-based decisions of generate and mutate-existing rules: when a delayed deletion is due,
+// which objects may be deleted with their trigger (are *paired*), when failed work is retried, and
+// when a stored admission request is given up.
+
 #include "background/triggers/model/timed_decisions.h"
 
 #include <algorithm>
@@ -50,8 +54,9 @@ std::optional<std::uint64_t> Failures::Add(base::ErrorCode error, bool is_crowde
   if (is_transient) {
     if (++outages < (is_crowded ? kRoutineOutages : kQuickOutages)) return std::nullopt;
   } else {
-    // Permissions, namespaces and sources often arrive a moment after the trigger. But a rule that
-    // has run out of time would only do that again.
+    // Quick retries help, because permissions, namespaces and sources often arrive a moment after
+    // the trigger. They are skipped if a name is taken or the rule has run out of time, which would
+    // only happen again.
     if (++attempts < kQuickAttempts && !quick_retries_exhausted && !is_crowded &&
         error != base::ErrorCode::kDuplicate && error != base::ErrorCode::kResourceLimit)
       return std::nullopt;
@@ -66,7 +71,8 @@ std::string_view WhyRetriesEnd(Presence presence, base::ErrorCode error,
                                std::int64_t waited_seconds) {
   constexpr std::int64_t kDay = 86'400;
   if (presence == Presence::kExists) return {};
-  // During an outage, the rule has not had its chance yet.
+  // After a transient error, the request is retried even if its object is gone, because the rule
+  // has not had a fair attempt yet.
   if (presence == Presence::kGone && error != base::ErrorCode::kIo) return "its object is gone";
   return waited_seconds >= kDay ? "it still fails after a day" : "";
 }

@@ -95,7 +95,7 @@ enum class Presence : std::uint8_t {
 std::string_view WhyRetriesEnd(Presence presence, base::ErrorCode error,
                                std::int64_t waited_seconds);
 
-// Whether the API server has carried out a request that our webhook admitted.
+// Says whether the API server has carried out a request that our webhook admitted.
 enum class Fate : std::uint8_t { kStored, kRejected, kUndecided };
 
 // What the leader does with a recorded request.

@@ -24,7 +24,7 @@ namespace portcullis::background {
 
 // Why the update of one object is held. The journal stores it.
 struct UpdateHold {
-  // It is true if the update would undo a user's edit, and false if it is held for another reason.
+  // True if the update would undo a user's edit, and false if it is held for another reason.
   bool is_edit = false;
   // For a clone that is out of date, a hash of its source's content when the hold began. A change
   // of the source ends the hold, unless somebody has edited the clone. For other objects it is 0.
@@ -62,7 +62,7 @@ struct SyncMarks {
 struct Hold {
   Downstream object;
   Decision decision;
-  // Whether an edit of the object runs the rule again, without `portcullis triggers retry`.
+  // True if an edit of the object runs the rule again, without `portcullis triggers retry`.
   bool is_watched = true;
   // When to log and list the hold, by the event loop's clock. It is 0 once the hold has been
   // logged.

@@ -1,3 +1,6 @@
+// Finds and recognizes *sources*, the objects that generate rules clone, such as a registry Secret
+// that is copied into each Namespace. It also keeps Argo CD's tracking annotation off new clones.
+
 #include "background/triggers/run/clone_sources.h"
 
 #include <algorithm>

@@ -1,3 +1,5 @@
+// The API calls that update, delete and find generated objects, which Kyverno calls *downstreams*.
+
 #include "background/triggers/run/downstream_calls.h"
 
 #include <algorithm>
@@ -102,7 +104,8 @@ base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& re
     return Transient("another writer keeps changing " + ref.Describe());
   base::Result<Value> stored =
       writer.Update(ref, live, object, {.applies = applies, .reason = options.reason}, arena);
-  // A controller may have filled in an immutable field, such as the volume of a claim.
+  // If the update was invalid, try again with the object's other fields kept. A controller may have
+  // filled in an immutable one, such as the volume of a claim.
   if (is_invalid(stored) && !applies)
     stored = writer.Update(ref, live, merged, {.reason = options.reason}, arena);
   if (!stored.ok()) return WithRemedy(stored.error(), ChangesRole(ref, live, wanted));

@@ -27,7 +27,7 @@ struct SyncOptions {
   std::string_view reason = {};
 };
 struct Synchronized {
-  // Whether the object was changed or, with `only_compares`, would have been.
+  // True if the object was changed or, with `only_compares`, would have been.
   bool has_differed = false;
   // The object as it is in the cluster after the call.
   doc::Value stored = {};

@@ -1,3 +1,7 @@
+// Runs one generate rule for one trigger, for example to give a new Namespace its Secret. This file
+// creates, updates or takes over the objects that the rule generates now (the *wanted* ones).
+// *Marks* are facts for the next leader, such as a *hold*: an update that waits for the user.
+
 #include "background/triggers/run/generate_run.h"
 
 #include <algorithm>
@@ -67,7 +71,8 @@ base::Result<void> GenerateRun::OnEvaluated() {
   // A run that keeps its random values ignores the trigger's event, because the names of the
   // existing objects may be random too.
   if (keeps_values_ && out_.matched) situation.event = Situation::Event::kNone;
-  // A result shows that `match` still holds, so the preconditions have turned false.
+  // The rule has a result but has not matched, so `match` still holds and the preconditions have
+  // turned false. If they read more than the trigger, Kyverno may not act on that change.
   if (!out_.matched && !out_.findings.empty() && rule_.has_unsteady_conditions)
     may_miss_trigger_ = true;
   PC_TRY(SettleUnwanted(situation));
@@ -308,7 +313,8 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
   switch (decision.action) {
     case Action::kRelabel: {
       PC_TRY(MarkTakeover(live, situation.keeps_edits || rule_.is_volatile));
-      // If the answer is lost, the object must still go with this trigger.
+      // If the response to the update is lost, the object must still be deleted with this trigger
+      // later.
       out_.maybe_created.insert(ref.Key());
       Value relabelled = Relabelled(live, wanted, arena_);
       // An object from a backup gets back its own trigger, which only has a new UID.
@@ -417,8 +423,8 @@ base::Result<void> GenerateRun::MarkTakeover(const Value& live, bool keeps_edits
   // than the previous one.
   if (hold == nullptr && keeps_edits && CanBeEdited(live, /*wanted=*/live, ObjectPart::kBody))
     out_.held_updates[uid] = {.is_edit = true};
-  // Kyverno knows the object if it would have generated it anew, or would have run this rule for
-  // it.
+  // Kyverno would know the object if it had deleted it with the old rule and generated it anew, or
+  // if it had run this rule for it.
   const bool is_unknown_to_kyverno =
       !WouldGoWithItsRule(live) && prediction_.LosesTakenOver(Evidence());
   out_.unknown_to_kyverno[uid] = is_unknown_to_kyverno;

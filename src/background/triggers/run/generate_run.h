@@ -118,10 +118,11 @@ class GenerateRun final : public RuleEvaluation {
   bool CallsForNewValues() const;
   // Returns whether the run is for an update of the trigger that the rule matches.
   bool IsMatchedUpdate() const;
-  // Returns whether a run that keeps its values may create an object that the trigger has not had.
+  // Returns whether a run that keeps the existing random values may create an object that the
+  // trigger has not had.
   bool MayAdd(const Downstream& missing) const;
-  // Returns whether `access_follows_` is set, and both evaluations generate the same names of this
-  // resource.
+  // Evaluates the rule a second time, and returns true if it generates the same names of this
+  // resource again, so that they are not random. Returns false unless `access_follows_` is set.
   base::Result<bool> HasSteadyNames(const ApiResource& resource);
   // Returns whether a missing object grants access that depends on no random value, so that a run
   // which keeps its values creates it. A ServiceAccount counts, because a binding may name it.
@@ -130,8 +131,9 @@ class GenerateRun final : public RuleEvaluation {
   Situation WithoutRandomValues(Situation of_run) const;
   // Fills in `results_`, by evaluating the rule again with the same lookups and the same time.
   base::Result<void> EvaluateAgain();
-  // Returns whether the trigger's creation is being retried, has made `live`, and lacked an object
-  // with random values when this run began. The two objects may have to share a password.
+  // Returns true if this run retries the trigger's creation, the earlier attempt has made `live`,
+  // and another object with random values was still missing. The two objects may have to share a
+  // password.
   base::Result<bool> IsOfUnfinishedCreation(const Value& live);
   // Returns what to write over `live`: `wanted`, with the random keys that a Secret must keep.
   base::Result<Value> WithPasswordsKept(const ObjectRef& ref, const Value& live,
@@ -148,8 +150,9 @@ class GenerateRun final : public RuleEvaluation {
   base::Result<void> ReadTriggerDefinition(const ApiResource& resource);
   // Returns whether the object must stay because its trigger has gone with its CRD.
   bool OutlivesTriggerDefinition(const ObjectRef& ref, const Value& live) const;
-  // Returns why the rule has not generated the unwanted objects, or kUnknown if the run cannot
-  // tell.
+  // Returns the result of the evaluation as Decide needs it for the objects that the rule no longer
+  // generates, such as kNoMatch if the trigger has stopped matching. Returns kUnknown if the run
+  // proves nothing about them, for example after an error.
   Result ResultOfRun(bool has_evaluation_failed) const;
   Ownership OwnershipOfUnwanted(const Downstream& known, const Value& live) const;
   base::Result<Source> SourceOfUnwanted(const ObjectRef& ref, const Value& live,
@@ -171,8 +174,9 @@ class GenerateRun final : public RuleEvaluation {
   // Records why an unwanted object stays, for `portcullis triggers list`.
   void NoteIfLeft(const Situation& situation, const Decision& decision, const Downstream& known,
                   bool may_have_other_name);
-  // Takes an unwanted object that looks like a copy. If the rule would delete the object were it an
-  // original, this records that it stays, so that a wrong guess about its creator is never silent.
+  // Handles an unwanted object that looks like a user's copy of a generated one. If the rule would
+  // delete the object were it an original, this records that it stays, so that a wrong guess about
+  // its creator is never silent.
   void NoteApparentCopy(Situation situation, const Downstream& known, const Value& live,
                         bool may_have_other_name);
   // Returns whether only a change of the trigger can explain why the rule no longer generates this
@@ -211,9 +215,9 @@ class GenerateRun final : public RuleEvaluation {
   bool has_kept_password_ = false;
   // The rule has random values or times, and still generates each object that the trigger has.
   bool generates_all_ = false;
-  // The rule is a GeneratingPolicy with random values, whose RBAC objects follow their trigger all
-  // the same. It must read neither the clock nor its own objects, because two evaluations would
-  // then agree on a result that does not last.
+  // True if the rule is a GeneratingPolicy with random values whose RBAC objects are updated and
+  // deleted as if it had none. It must read neither the clock nor its own objects, because two
+  // evaluations would then agree on a result that does not last.
   bool access_follows_ = false;
   // One object as two evaluations have generated it. What differs between them is random.
   struct TwoResults {

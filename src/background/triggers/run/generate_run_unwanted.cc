@@ -1,4 +1,6 @@
-// The part of GenerateRun that deals with the objects which the rule no longer generates.
+// The part of GenerateRun for *unwanted* objects, which the rule no longer generates, such as the
+// Secret of a deleted Namespace. Each is deleted, passed to another trigger (its *heir*), kept, or
+// *held*: left to the user, because Kyverno would not delete it.
 
 #include <algorithm>
 #include <string_view>
@@ -28,7 +30,8 @@ base::Result<void> GenerateRun::OnTriggerDeleted(const ObjectRef& trigger, const
   }
   PC_TRY(ReadTriggerDefinition(*trigger.resource));
   PC_TRY(SettleUnwanted(situation));
-  // No later run can find these holds again if the rule is removed or stops synchronizing.
+  // Store the held deletions of a trigger that is gone, because no later run could find them again
+  // if the rule is removed or stops synchronizing.
   for (const Hold& hold : out_.held) {
     if (stored.is_null()) out_.unknown_to_kyverno[hold.object.uid] = true;
   }
@@ -58,8 +61,9 @@ bool GenerateRun::OutlivesTriggerDefinition(const ObjectRef& ref, const Value& l
 Situation::Result GenerateRun::ResultOfRun(bool has_evaluation_failed) const {
   if (is_excepted_ || is_exempt_ || HasBorrowedRequest()) return Result::kUnknown;
   if (has_evaluation_failed && lookups_.misses_object) return Result::kMissesObject;
-  // A stored trigger can show that a generated object is obsolete, but a single request among many
-  // cannot.
+  // Nothing counts as obsolete after an error, or after a recorded request that does not match, is
+  // a DELETE or is for a subresource. Such a request is only one among many, and only the trigger
+  // as it is in the cluster can tell.
   if (out_.error || (!out_.matched && !task_.request.empty()) ||
       request_.operation == Operation::kDelete || !request_.sub_resource.empty())
     return Result::kUnknown;
@@ -99,7 +103,8 @@ base::Result<Situation::Source> GenerateRun::SourceOfUnwanted(const ObjectRef& r
   return is_missing ? Source::kMissing : Source::kPresent;
 }
 
-// Repeated API calls may have taken seconds, in which the trigger can have begun to match again.
+// The trigger is read again before a deletion, because the run's API calls may have taken seconds,
+// in which it can have begun to match again.
 base::Result<void> GenerateRun::CheckTriggerIsCurrent() {
   if (stored_trigger_.is_null()) return {};
   PC_ASSIGN(const Value now, writer_.client.Get(trigger_.Path(), arena_));
@@ -175,7 +180,8 @@ base::Result<void> GenerateRun::SettleObject(Situation of_run, const Downstream&
     PC_ASSIGN(const bool may_be_missed, MayMissObject(known.ref, live));
     situation.saw_source = !may_be_missed;
   }
-  // The last leader may have begun a grace period for a change of the rule.
+  // If the rule is newer than the object, an edit of the rule may be why it is unwanted, and the
+  // last leader may already have begun a grace period for that.
   const bool has_newer_rule =
       !known.is_confirmed && !is_dropped && task_.rule_version > CreationOf(live).version;
   if (of_run.event != Situation::Event::kGone && (has_newer_rule || HasNewerNamespace(live))) {
@@ -188,7 +194,8 @@ base::Result<void> GenerateRun::SettleObject(Situation of_run, const Downstream&
     situation.event = Situation::Event::kChanged;
     decision = Decide(situation);
   }
-  // An update of the trigger can overtake the pass that follows an edit of the rule.
+  // If an earlier version of the rule has generated the object, the deletion is treated as the
+  // result of that edit. An update of the trigger can run before the pass that follows the edit.
   const bool is_of_earlier_version = has_newer_rule || (known.is_confirmed && !is_dropped &&
                                                         !rule_.WorksAs(known.confirmed_digest));
   if (is_of_earlier_version && decision == Decision{Action::kDelete, Reason::kTriggerUnmatched}) {
@@ -225,13 +232,14 @@ bool GenerateRun::MustKeep(Downstream known, const Value& live) const {
   known.is_clone = known.is_clone || !GenerateLabel(live, "source-uid").empty();
   if (out_.takes_trigger_for_deleted)
     return known.is_awaited && IsIrreplaceable(known, rule_.is_random);
-  // Only a matched update can have begun the grace period of a password.
+  // A password is not kept if an update of the trigger that the rule matches replaces it. If it has
+  // a grace period, only such an update can have begun that.
   const bool is_rotated = rotates_passwords_ || (known.grace && out_.matched);
   return IsIrreplaceable(known, rule_.is_random && !is_rotated);
 }
 
-// A run that keeps its random values skips some creations. Each skipped object may stand for one of
-// the newest existing objects that the run has not generated.
+// A run that keeps its random values skips some creations. Each skipped object may be one of the
+// newest existing objects under another random name.
 bool GenerateRun::MayHaveOtherName(const Downstream& known) const {
   if (!rule_.is_volatile || !out_.matched) return false;
   if (!rule_.is_cel() || !IsIrreplaceable(known, rule_.is_random)) return true;
@@ -266,13 +274,14 @@ void GenerateRun::NoteIfLeft(const Situation& situation, const Decision& decisio
 
 void GenerateRun::NoteApparentCopy(Situation situation, const Downstream& known, const Value& live,
                                    bool may_have_other_name) {
-  // On a kind that the rule cannot generate, the labels alone raise no doubt. Kubernetes, for
-  // example, copies the labels of a Service to its Endpoints.
+  // An object is ignored if only its labels link it to the rule, and the rule cannot generate its
+  // kind. Kubernetes, for example, copies the labels of a Service to its Endpoints.
   const bool names_controllers = LastWriteOf(live).by_controllers;
   if (!names_controllers && !task_.IsEvidence(known)) return;
   situation.owner = Ownership::kOwn;
   const Decision of_original = Decide(situation);
-  // A resync cannot always repeat the decision that an update of the trigger has led to.
+  // An object that is already listed as a copy stays listed, because a resync cannot always repeat
+  // the decision that an update of the trigger has led to.
   const bool was_listed = known.left_because == Reason::kIsCopy;
   if (of_original.action == Action::kLeave &&
       !(was_listed && of_original.reason == Reason::kKeptByRule)) {
@@ -314,8 +323,8 @@ base::Result<void> GenerateRun::CarryOut(const Decision& decision, const Downstr
   if (decision.action == Action::kDeleteAfterGrace)
     out_.obsolete.emplace_back(known, decision.reason);
   if (decision.action != Action::kDelete && decision.action != Action::kHandOver) return {};
-  // The rule's form is checked too, because an applied manifest can remove the label that marks a
-  // clone.
+  // The kind of rule is checked as well as `was_clone`, because an applied manifest can remove the
+  // label that marks a clone.
   const bool is_clone =
       known.was_clone || (rule_.has_sources && !rule_.is_cel() && !rule_.has_loops);
   if (decision.action == Action::kDelete && !is_clone &&

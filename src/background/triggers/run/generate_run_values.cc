@@ -1,4 +1,6 @@
-// The part of GenerateRun that deals with random values and times.
+// The part of GenerateRun for rules that generate random values or times, such as a Secret with a
+// password. Each evaluation of such a rule gives another result, so this code decides when the
+// existing values must stay and when they are replaced.
 
 #include <algorithm>
 #include <cstddef>
@@ -14,7 +16,8 @@ namespace portcullis::background {
 void GenerateRun::DecideAboutValues() {
   draws_values_ = CallsForNewValues();
   rotates_passwords_ = out_.matched && IsMatchedUpdate();
-  // Random values differ each time, and so may names. Then only what is missing is created.
+  // Random values differ in each evaluation, and so may names. A run that keeps the existing values
+  // therefore creates at most what is missing.
   keeps_values_ = !draws_values_ && task_.HasEvidence();
   access_follows_ = rule_.is_cel() && rule_.synchronizes && !rule_.reads_clock &&
                     !ShowsOutputOf(evaluator_.memo(), rule_.policy->info->name);
@@ -23,7 +26,8 @@ void GenerateRun::DecideAboutValues() {
       downstreams(), [&](const Downstream& known) { return produced.contains(known.ref.Key()); });
 }
 
-// A change that only a watch has shown is not enough: it may be a write to a subresource.
+// Only a recorded request counts, because a change that a watch has shown may be a write to a
+// subresource.
 bool GenerateRun::IsMatchedUpdate() const {
   if (!task_.request.empty()) return request_.operation == match::Operation::kUpdate;
   return update_.matches && task_.state.drawn_version <= update_.replaced_version;
@@ -39,8 +43,9 @@ bool GenerateRun::CallsForNewValues() const {
                           std::max<std::size_t>(downstreams().size(), 1));
 }
 
-// If only irreplaceable objects are left, the others were deleted while the rule did not apply.
-// Clones may be left too, because they also outlive their policy.
+// If only irreplaceable objects, such as passwords, are left, the others were deleted while the
+// rule did not apply, and may be created again. Clones may be left too, because they also outlive
+// their policy.
 bool GenerateRun::MayAdd(const Downstream& missing) const {
   // A recreated policy treats its old Secrets as irreplaceable, even if it only uses the time.
   const bool has_returned = Has(kIntroduced);

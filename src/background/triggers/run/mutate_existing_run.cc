@@ -1,4 +1,6 @@
-// Updates the targets of a mutate-existing rule, each once.
+// Runs a mutate-existing rule for one trigger. Such a rule patches other objects, its *targets*:
+// for example, it annotates a Deployment when its ConfigMap changes. A run updates each target
+// once.
 
 #include <algorithm>
 #include <memory>
@@ -26,6 +28,7 @@ class MutateExistingRun final : public RuleEvaluation {
     return {};
   }
 
+  // Returns true if Kyverno would also run the rule for this trigger.
   base::Result<bool> MatchesInKyverno(const ObjectRef& trigger, const Value& stored) {
     using match::Operation;
     // Kyverno's controllers ask the resource filters too (pkg/engine/internal/match.go).
@@ -137,6 +140,7 @@ class MutateExistingRun final : public RuleEvaluation {
     return {};
   }
 
+  // Returns true if the request deletes the trigger, and `target` is a new object of the same name.
   bool IsNamesakeOfDeleted(const Downstream& target) const {
     return request_.operation == match::Operation::kDelete &&
            target.ref.resource->group == request_.resource.group &&
@@ -145,8 +149,9 @@ class MutateExistingRun final : public RuleEvaluation {
            target.uid != MetadataField(request_.old_object, "uid");
   }
 
-  // The expression of a MutatingPolicy fails if its target has gone with the trigger. A retry would
-  // only find a later object of that name.
+  // Returns true if a MutatingPolicy runs for a DELETE, and one of its lookups has found nothing.
+  // Its expression fails if its target has gone with the trigger, and a retry would only find a
+  // later object of that name.
   bool LacksTargetOfDeletion() const {
     const auto is_missing = [](const auto& item) {
       return !item.second->target.empty() && item.second->response.status == 404;

@@ -1,3 +1,7 @@
+// When a rule generates an object whose name already exists in the cluster, this finds out whom the
+// existing one belongs to. The `claimant` is the rule and trigger that want the name, and to
+// *adopt* an object is to take it over by changing only its labels.
+
 #include "background/triggers/run/name_ownership.h"
 
 #include <algorithm>
@@ -34,11 +38,12 @@ base::Result<bool> NameOwnership::IsAdoptable(const ObjectRef& ref, const Value&
   if (IsTerminating(live)) return false;
   if (task.removed_rules != nullptr && task.removed_rules->contains(owner.rule)) return true;
   if (task.IsOffered(owner.rule, MetadataField(live, "uid"))) return !IsAppliedByOthers(live);
-  // The random values of a restored object, such as a password, must survive.
+  // An object of this rule that was restored from a backup is only relabelled if it has random
+  // values, because those, such as a password, must survive.
   if (!task.rule->synchronizes || !task.rule->is_volatile || task.rule->MatchesEvents() ||
       owner.rule != task.rule->id || owner == claimant)
     return false;
-  if (!IsOriginal(live)) return true;  // its first trigger may still exist
+  if (!IsOriginal(live)) return true;  // a copy, whose original trigger may still exist
   PC_ASSIGN(const std::optional<ObjectRef> trigger,
             LocateTrigger(writer.client, {ref, {}}, owner.trigger_uid));
   return trigger && trigger->name.empty();
@@ -88,7 +93,8 @@ base::Result<Situation::Owner> NameOwnership::Of(const ObjectRef& ref, const Val
   const bool is_abandoned =
       !only_adopts && !owner.rule.empty() &&
       std::ranges::count(view.catalog->rules(), owner.rule, &TriggerRule::id) == 0;
-  // The policies of this job may be older than the rule that has just taken the object over.
+  // The API server must confirm that the object's rule is gone, because this job's policies may be
+  // older than a rule that has just taken the object over.
   if (is_abandoned && !HasScopeOf(*task.rule, owner.rule) && !IsGoneNow(writer.client, owner.rule))
     return Ownership::kForeign;
   // If a rule is being renamed, it may just have run under its old name for the same creation.

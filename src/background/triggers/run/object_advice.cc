@@ -1,3 +1,6 @@
+// Builds the messages and suggested kubectl commands for generated objects that the controllers
+// leave alone. A *hold* is an update or deletion that waits for the user's decision.
+
 #include "background/triggers/run/object_advice.h"
 
 #include <memory>
@@ -10,11 +13,13 @@
 namespace portcullis::background {
 namespace {
 
+// Returns a command such as "kubectl -n shop delete secrets/pull".
 std::string KubectlFor(std::string_view verb, const ObjectRef& object) {
   return "kubectl " + (object.ns.empty() ? "" : "-n " + base::ShellWord(object.ns) + " ") +
          std::string(verb) + " " + base::ShellWord(object.resource->name() + "/" + object.name);
 }
 
+// Returns the command that detaches the object from its policy, by removing a label.
 std::string KeepCommand(const ObjectRef& object) {
   return KubectlFor("label", object) + " " + std::string(kPolicyNameLabel) + "-";
 }

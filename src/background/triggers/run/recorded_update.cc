@@ -1,3 +1,6 @@
+// Evaluates a generate rule for the old and the new object of an UPDATE request, to find out
+// whether that very update has made a generated object obsolete.
+
 #include "background/triggers/run/recorded_update.h"
 
 #include <string_view>
@@ -9,6 +12,7 @@
 namespace portcullis::background {
 namespace {
 
+// The result of one evaluation of a generate rule, with each object as "kind/namespace/name".
 struct GeneratedNames {
   bool matches = false;
   bool has_failed = false;

@@ -1,3 +1,7 @@
+// Evaluates one generate or mutate-existing rule for one *trigger*, such as a Namespace. The engine
+// needs an admission request, so this uses a stored one, borrows one from a rule that this one
+// replaces (a *predecessor*), or makes one up. Subclasses write the resulting objects.
+
 #include "background/triggers/run/rule_evaluation.h"
 
 #include <algorithm>
@@ -31,7 +35,9 @@ base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& ob
     if (IsTerminating(object) && rule_.generates) return OnTerminating(trigger, object);
     const match::AdmissionRequest request = RequestFor(*trigger.resource, object);
     PC_ASSIGN(const bool is_exempt, evaluator_.IsExempt(request));
-    // An exempt object generates nothing, but what Kyverno has generated for it must not go stale.
+    // A trigger that is exempt from admission, for example through a resource filter, gets no new
+    // objects. But the rule still runs if Kyverno has generated some for it, so that they do not go
+    // stale.
     if (is_exempt && downstreams().empty()) return {};
     only_adopts_ = is_exempt && !task_.HasEvidence();
     is_exempt_ = is_exempt && (view_.own_namespace.empty() || request.ns != view_.own_namespace);
@@ -43,7 +49,8 @@ base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& ob
     may_miss_trigger_ = prediction_.MayIgnoreChangeOf(*trigger.resource, object, is_exempt_);
     PC_TRY(OnTriggerRead(trigger, object));
     // If the trigger is itself a generated object and is later deleted, only this leader will know
-    // whether a rule did that.
+    // whether a rule did that. `falls_behind` makes a later leader leave the deletion of its
+    // objects to the user.
     out_.falls_behind = !downstreams().empty() && !GenerateLabel(object, "policy-name").empty();
   }
   PC_ASSIGN(const bool is_known, Evaluate(trigger, object));
@@ -119,7 +126,6 @@ bool RuleEvaluation::IsLeaving(const std::string& ns) {
   return found.ok() && (found->is_null() ? has_trigger : IsTerminating(*found));
 }
 
-// A transient failure wins, because it is retried for longer.
 void RuleEvaluation::NoteFailure(const base::Error& error) {
   if (!out_.error || IsTransient(error)) out_.error = error;
 }
@@ -247,8 +253,8 @@ base::Result<bool> RuleEvaluation::Evaluate(const ObjectRef& trigger, const Valu
     return {};
   };
   PC_TRY(evaluate(as_created, as_updated));
-  // A request that is not known to have happened creates no object, but it may show that existing
-  // objects belong to this trigger.
+  // If the rule has not matched, also try the operations that are not known to have happened. Such
+  // a run creates no object, but it may show that existing objects belong to this trigger.
   const bool may_inherit = !as_created && (Has(kInherits) || !task_.state.contested.empty());
   if (!out_.matched && (has_downstreams || may_inherit || (!as_created && !as_updated))) {
     only_adopts_ = true;

@@ -90,8 +90,9 @@ class RuleEvaluation {
   bool IsLeaving(const std::string& ns);
   // Evaluates the rule for `request_`, and notes its results and errors in `out_`.
   base::Result<void> EvaluateRequest();
-  // Evaluates a `request_` that generated objects earlier. If that was an update, and the rule now
-  // matches only creations, it counts as one: the rule still wants those objects.
+  // Evaluates a `request_` that generated objects earlier. If that was an UPDATE which the rule no
+  // longer matches, it is tried as a CREATE, because a rule for creations still wants those
+  // objects.
   base::Result<void> EvaluateEarlierRequest();
   // Evaluates the rule for `request` into `answer_`, without changing `out_`.
   base::Result<void> RunEngine(const match::AdmissionRequest& request,

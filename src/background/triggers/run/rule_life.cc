@@ -1,3 +1,6 @@
+// Asks the API server when a rule's policy was written, and whether the rule has really been
+// removed. It also deletes the objects that a removed rule has generated.
+
 #include "background/triggers/run/rule_life.h"
 
 #include <algorithm>
@@ -20,6 +23,7 @@ namespace {
 
 using doc::Value;
 
+// Returns the resource, namespace and name of the policy that has the rule with this ID.
 base::Result<ObjectRef> PolicyOf(ClusterClient& client, std::string_view id,
                                  const RuleRecord& record) {
   const PolicyKey key = PolicyKey::OfRule(id);
@@ -34,14 +38,17 @@ bool ReadSettings(const Value& policy, const std::string& id, RuleRecord& record
     if (rule.id != id) continue;
     record.deletes = rule.synchronizes && !rule.orphans;
     record.clones_list = rule.clones_list;
-    // The rule may have generated passwords before any leader stored its digest.
+    // HasPasswords reads this digest. It is filled in here, because the rule may have generated
+    // passwords and been removed before any leader stored it.
     if (record.content_digest == 0 && rule.is_random) record.content_digest = rule.content_digest;
-    // The objects of a `clone` stay when the rule is removed, so that needs no permission. If the
-    // rule generated other objects before an edit, they are listed for the user.
+    // The clones of a `clone` rule stay when the rule is removed. So `deletes` is cleared, and the
+    // removal needs no permission for their kind. Any other objects, which the rule generated
+    // before an edit, are listed for the user.
     record.lists_objects =
         record.deletes && !rule.is_cel() && rule.has_sources && rule.has_one_target;
     record.deletes = record.deletes && !record.lists_objects;
-    // What a CEL policy reads is known only while it is loaded.
+    // For a CEL policy, `is_recorded` stays as it is, because what such a policy reads is known
+    // only while it is loaded.
     if (!rule.is_cel() && !rule.on_delete && (rule.reads_requester || rule.reads_old_object))
       record.is_recorded = true;
     return true;
@@ -96,8 +103,8 @@ base::Result<bool> IsRevoked(ClusterClient& client, const ObjectRef& ref, const 
   return trigger && trigger->name.empty();
 }
 
-// Completes `situation` with what only the object and its trigger can tell, and deletes the object
-// if Decide says so.
+// Deletes one *remnant*, an object whose rule has been removed, if Decide says so. It first
+// completes `situation` with what only the object and its trigger can tell.
 base::Result<void> SettleRemnant(const Writer& writer, const std::string& id,
                                  const RuleRecord& record, const Value& object,
                                  const Remnant& known, Situation situation) {
@@ -171,7 +178,8 @@ base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, cons
                                                      RuleRecord record, std::int64_t recent) {
   base::Arena arena;
   PC_ASSIGN(const ObjectRef ref, PolicyOf(client, id, record));
-  // The policy may have been set to orphan its downstreams just before it was deleted.
+  // Read the policy's watch history, because a user may have told it to keep its generated objects
+  // just before deleting it.
   auto history = client.History(ref, std::to_string(record.version), arena);
   if (!history.ok() && recent > record.version)
     history = client.History(ref, std::to_string(recent), arena);

@@ -1,3 +1,7 @@
+// The entry point for running one generate or mutate-existing rule for one trigger, such as a new
+// Namespace. It also derives the *marks* from the result: the facts to store for the next leader,
+// such as which updates are *held* (wait for the user's approval).
+
 #include "background/triggers/run/rule_run.h"
 
 #include <algorithm>
