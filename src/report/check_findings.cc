@@ -1,3 +1,6 @@
+// Turns the errors and warnings of `portcullis check` into findings, for the output formats that
+// annotate files, such as SARIF. Each kind of error becomes a rule, such as `check/unknown-field`.
+
 #include "report/check_findings.h"
 
 #include <string_view>
@@ -8,6 +11,7 @@
 namespace portcullis::report {
 namespace {
 
+// Returns the stand-in policy, named "check", under which these findings are reported.
 const policy::PolicyInfo& CheckPolicy() {
   static const policy::PolicyInfo kInfo = [] {
     policy::PolicyInfo info;

@@ -1,3 +1,7 @@
+// Applies the baseline (the file of accepted findings) and inline ignores, together called
+// "excuses", to the policy results ("rows") of one resource. A rule stops at its first violation,
+// so the rule is run again on altered copies to find violations that an accepted one hides.
+
 #include "pipeline/gate/finding_filter.h"
 
 #include <algorithm>
@@ -286,6 +290,9 @@ bool FindingFilter::CheckVersion1(const policy::ResultRow& row, const Report& re
   return false;
 }
 
+// Searches for the further violations behind one finding, and passes those that are not suppressed
+// to `report`, if it is set. Without `reports_all_`, only the first is passed. Returns the number
+// of suppressed findings.
 std::size_t FindingFilter::SearchHidden(const Searched& searched, Report report) {
   const policy::ResultRow& row = *searched.row;
   const std::span<const policy::ResultRow> rows = result_->answer.rows;

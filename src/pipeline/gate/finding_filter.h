@@ -127,8 +127,8 @@ class FindingFilter {
   using Normalize = std::function<doc::Value(const doc::Value&)>;
   using Describe =
       std::function<baseline::Finding(const doc::Value&, std::span<const doc::Value> lookups)>;
-  // An Ask looks up the finding that `describe` builds in the baseline. It returns why the finding
-  // is suppressed, or an empty string.
+  // An Ask is a function that looks up, in the baseline, the finding that `describe` builds. It
+  // returns why the finding is suppressed, or an empty string.
   using Ask = std::function<std::string(const Describe& describe)>;
   // Returns an Ask for all violations of one check. The Ask passes the normalized `object` and
   // `lookups` to `describe`. They are prepared only once, and values that may come from a Secret

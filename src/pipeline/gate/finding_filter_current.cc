@@ -1,4 +1,6 @@
-// This part of FindingFilter compares findings with baseline entries of version 3 or later.
+// This part of FindingFilter compares policy findings with the entries of a baseline (the committed
+// file of accepted findings) in format version 3 or later. It lists a failed check's violations and
+// looks up each, with the values of Secrets masked.
 
 #include <algorithm>
 #include <functional>
@@ -50,6 +52,8 @@ std::string TextIn(const Value& value) {
   return value.is_string() ? std::string(value.as_string()) : json::ToString(value);
 }
 
+// Returns the fields of `object` that a check reads as text, without those that the API server
+// changes by itself.
 std::string TextOfReads(const baseline::ReadFields& reads, const Value& object,
                         base::Arena& arena) {
   return reads.Text(WithoutServerFields(object, reads.members.contains("status"), arena));
@@ -144,6 +148,8 @@ const FindingFilter::KnownCheck& FindingFilter::KnownCheckOf(const policy::Resul
   return known->second;
 }
 
+// Evaluates the failed check again, and returns the objects that it looks up, with the values of
+// Secrets masked.
 std::vector<Value> FindingFilter::LookupsOf(const policy::ResultRow& failed) {
   std::vector<Value> lookups;
   const auto add = [&](const Value& object) {
@@ -213,6 +219,7 @@ FindingFilter::Judgement FindingFilter::JudgeAsWhole(const policy::ResultRow& fa
   return out;
 }
 
+// Lists the violations of a failed check, and looks up each in the baseline and the inline ignores.
 FindingFilter::Judgement FindingFilter::Judge(const policy::ResultRow& failed) {
   const KnownCheck& check = KnownCheckOf(failed);
   const baseline::CheckReads& reads = check.reads;

@@ -25,10 +25,12 @@ bool IsPolicyFinding(const ResultRow& row) {
   return report::IsFinding(row.outcome) && row.policy->type != nullptr;
 }
 
+// Returns true for a policy's finding about the Pod or Job that a workload would create.
 bool IsFindingOfCreated(const ResultRow& row) {
   return IsPolicyFinding(row) && !report::CreatedKindOf(row).empty();
 }
 
+// Returns the rule's name without its autogen prefix.
 std::string_view RuleForPods(std::string_view rule) {
   for (const std::string_view prefix : {"autogen-cronjob-", "autogen-"}) {
     if (rule.starts_with(prefix)) return rule.substr(prefix.size());
@@ -36,7 +38,8 @@ std::string_view RuleForPods(std::string_view rule) {
   return rule;
 }
 
-// Autogen rules have a PolicyInfo of their own, so addresses cannot be compared.
+// Returns true if both rows come from one rule or from its autogen variants. It compares names and
+// not addresses, because autogen rules have a PolicyInfo of their own.
 bool AreFormsOfOneRule(const ResultRow& a, const ResultRow& b) {
   return a.policy->type == b.policy->type && a.policy->name == b.policy->name &&
          a.policy->ns == b.policy->ns && a.binding == b.binding &&

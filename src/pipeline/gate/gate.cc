@@ -1,3 +1,7 @@
+// Decides whether a run of `apply`, `validate` or `scan` fails. It looks up errors, warnings and
+// inputs that could not be checked in the baseline, the file of accepted problems ("excuses"), and
+// counts the rest. A Gap is a class of unchecked input, as named in --fail-on.
+
 #include "pipeline/gate/gate.h"
 
 #include <algorithm>
@@ -138,6 +142,7 @@ std::string Gate::FileOf(const project::UncheckedInput& unchecked) {
   return std::string(unchecked.file);
 }
 
+// Counts an unchecked input as a reason for the run to fail, and keeps the first few as examples.
 void Gate::FailOn(const project::UncheckedInput& unchecked, baseline::Match match) {
   constexpr std::size_t kMostListed = 3;
   std::string reason = secrets_.Masked(unchecked.reason.text);
@@ -354,6 +359,7 @@ void Gate::End(const std::string& environment, const project::InputRecord& recor
   summary_.inputs = doc::MakeList(arena_, inputs_);
 }
 
+// Works out the causes of the exit status from the current counts, and returns the run's summary.
 const report::Summary& Gate::Judge() {
   RunOutcome outcome;
   outcome.input_errors = sink_.errors() != 0 ? sink_.errors() : unusable_;

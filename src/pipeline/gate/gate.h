@@ -48,16 +48,19 @@ class Gate {
 
   // Begins the next environment. Both arguments must stay valid until another environment begins.
   void Start(baseline::Excuses& excuses, project::RepositoryReader& reader);
-  // Like Start, but the caller itself must pass failed releases and problems to AddFailedRelease
-  // and Excuses.
+  // Begins an environment like Start, but does not register for its problems. The caller must pass
+  // failed releases to AddFailedRelease, and other problems to Excuses.
   void Use(baseline::Excuses& excuses, project::RepositoryReader& reader);
-  // These return true if the baseline accepts the release that fails to build, or the problem.
+  // Returns true if the baseline accepts that this release (a Flux or Argo CD object) fails to
+  // build.
   bool AddFailedRelease(const project::UncheckedInput& unchecked);
+  // Returns true if the baseline accepts this error or warning. `object` may be null.
   bool Excuses(const input::Diagnostic& problem, const input::Document* object);
   // Returns true if the run looks for unchecked inputs of the class that a baseline entry calls
   // `gap`.
   bool LooksFor(std::string_view gap) const;
-  // These return true if --accept, or --fail-on, names this class of unchecked input.
+  // These return true if a flag names this class of unchecked input: --accept for IsAccepted, and
+  // --fail-on for IsNamed.
   bool IsAccepted(project::Gap gap) const;
   bool IsNamed(project::Gap gap) const;
   // Returns true if an earlier environment had this finding.
@@ -91,7 +94,7 @@ class Gate {
   // Returns the file that the user must edit: the file that defines the unchecked object, or else
   // the input itself.
   std::string FileOf(const project::UncheckedInput& unchecked);
-  // Returns whether the baseline accepts the unchecked input.
+  // Records an input that could not be checked. Returns true if the baseline accepts it.
   bool AddUnchecked(const project::UncheckedInput& unchecked);
   void FailOn(const project::UncheckedInput& unchecked, baseline::Match match);
   void ShowExcused(base::Error error, bool is_error);

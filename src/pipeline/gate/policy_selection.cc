@@ -1,3 +1,5 @@
+// Implements --only and --severity, which choose the policies whose results count.
+
 #include "pipeline/gate/policy_selection.h"
 
 #include <algorithm>
@@ -11,6 +13,7 @@
 namespace portcullis::pipeline {
 namespace {
 
+// Returns true if a pattern of --only matches the policy's name, or its NAMESPACE/NAME.
 bool NamesSelectedPolicy(std::string_view pattern, const std::string& ns, const std::string& name) {
   return base::WildcardMatch(pattern, name) ||
          (!ns.empty() && base::WildcardMatch(pattern, ns + "/" + name));

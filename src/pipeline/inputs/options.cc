@@ -1,3 +1,6 @@
+// Derives values from the options of a run: the number of threads, the time that policies see, and
+// the list of input paths.
+
 #include "pipeline/inputs/options.h"
 
 #include <algorithm>

@@ -1,3 +1,6 @@
+// Parses many small manifest files in batches on several threads, and hands their documents to the
+// caller in file order.
+
 #include "pipeline/inputs/parallel_read.h"
 
 #include <algorithm>
@@ -27,6 +30,7 @@ std::size_t BatchSize(std::span<const input::InputFile> files) {
   return count;
 }
 
+// Records the apiVersion and kind of each document of the file in `file.types`.
 void IndexFile(input::InputFile& file) {
   auto types = std::make_shared<input::InputFile::Types>();
   input::DocumentStream stream({file}, {.keep_limit = 0});

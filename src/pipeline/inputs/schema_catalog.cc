@@ -1,3 +1,6 @@
+// Implements --schemas: finds JSON Schemas for the custom resources that have no CRD, in
+// directories or at URLs, and registers them as CRDs for validation. Downloads are cached.
+
 #include "pipeline/inputs/schema_catalog.h"
 
 #include <algorithm>
@@ -114,6 +117,7 @@ class SchemaFinder {
     return {};
   }
 
+  // Parses `text`, which was read from `place`, and stores it as the result of the search.
   static base::Result<void> Take(const std::string& text, const std::string& place,
                                  SchemaSearch& search) {
     auto parsed = json::Parse(search.arena.CopyString(text), search.arena);

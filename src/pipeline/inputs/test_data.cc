@@ -1,3 +1,6 @@
+// Finds the files that Kyverno CLI tests and Chainsaw tests use as data, so that they are not
+// reported as stray manifests in a directory of policies.
+
 #include "pipeline/inputs/test_data.h"
 
 #include <filesystem>
@@ -22,7 +25,8 @@ std::vector<std::string> DataOfKyvernoTest(const doc::Value& root) {
   return out;
 }
 
-// Every operation of a Chainsaw test names its manifest as `file`.
+// Adds the files that a part of a Chainsaw test names to `out`. An operation names its manifest in
+// the key `file`.
 void AddDataOfChainsawTest(const doc::Value& part, std::vector<std::string>& out) {
   if (part.is_list()) {
     for (const doc::Value& item : part.as_list()) AddDataOfChainsawTest(item, out);

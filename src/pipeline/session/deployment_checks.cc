@@ -1,3 +1,7 @@
+// Checks what else would keep a valid manifest out of the target cluster: an API or field that its
+// Kubernetes version lacks, the Pod Security labels of its Namespace, and the rules of server-side
+// apply. `Deployment` here holds the inputs of these checks, and is not the Kubernetes kind.
+
 #include "pipeline/session/deployment_checks.h"
 
 #include <algorithm>
@@ -101,6 +105,8 @@ void CheckTargetVersion(const Deployment& deployment, const schema::Kind& kind,
       });
 }
 
+// Applies the rules of server-side apply if they are wanted, and the admission checks for Pods,
+// such as Pod Security.
 void CheckBuiltInKind(const Deployment& deployment, const schema::Kind& kind, const Node& manifest,
                       const doc::Value& object, input::Diagnostics& problems) {
   if (deployment.is_server_side) validation::CheckListKeys(manifest, *kind.schema);

@@ -24,6 +24,7 @@ namespace portcullis::pipeline {
 bool IsServerSide(const Options& options, const input::Document& document,
                   project::RepositoryReader& reader);
 
+// The inputs for checking one manifest against the target cluster. This is not the Kubernetes kind.
 struct Deployment {
   const input::Document& document;
   const schema::TypeTable& types;

@@ -1,3 +1,7 @@
+// Stores the LimitRanges and ResourceQuotas ("limits") that policies generate for the Namespaces
+// among the manifests, and adds them to lookups. With --check-pods, Pods are then checked against
+// them as in a cluster. A limit's "trigger" is the Namespace that it was generated for.
+
 #include "pipeline/session/generated_limits.h"
 
 #include <algorithm>
@@ -66,6 +70,7 @@ bool GeneratedLimits::HasKind(std::string_view kind) const {
       limits_, [kind](const auto& entry) { return entry.second.object.StringAt("kind") == kind; });
 }
 
+// Returns true if the generated limit applies to the manifest that is being evaluated.
 bool LimitOverlay::Counts(const GeneratedLimit& limit) const {
   if (world::PlacementOfLimit(viewer_.file, limit.file) == world::LimitPlacement::kOtherCluster)
     return false;

@@ -1,3 +1,7 @@
+// Adds what is known about the repository to an object's results. It fails a release (a Flux or
+// Argo CD object) that refers to a missing path, and points findings in Kustomize's output at their
+// source files.
+
 #include "pipeline/session/graph_findings.h"
 
 #include <algorithm>

@@ -1,3 +1,7 @@
+// With --check-pods, answers the lookups of policies as a cluster would: with Namespaces as the
+// policies have mutated them, and with the LimitRanges and ResourceQuotas ("limits") that the
+// policies generate for them.
+
 #include "pipeline/session/mutated_namespaces.h"
 
 #include <functional>

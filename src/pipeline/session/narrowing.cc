@@ -1,3 +1,7 @@
+// Implements --changed-since, which skips the manifests that Git reports as unchanged. All
+// manifests are still evaluated if a change may affect other files' results, such as a change to a
+// policy or to an object that policies look up. A release is a Flux or Argo CD object.
+
 #include "pipeline/session/narrowing.h"
 
 #include <algorithm>

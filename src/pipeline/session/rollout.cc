@@ -1,3 +1,7 @@
+// Predicts whether a workload could start its Pods. It builds the Pod (and for a CronJob the Job)
+// that the controller would create, and runs that request through the policies and the API server's
+// own checks (docs/workloads.md).
+
 #include "pipeline/session/rollout.h"
 
 #include <algorithm>
@@ -70,6 +74,7 @@ class ValuesOfWorkload final : public provider::VariableValues {
   std::string_view workload_;
 };
 
+// Returns a failed result for a rejection by the API server itself, not by a policy.
 ResultRow RejectionByServer(std::string_view message, std::string_view path = {}) {
   ResultRow row;
   row.policy = &ValidationPolicy();
@@ -133,6 +138,8 @@ std::string PathInManifest(std::string_view path, Value created, const Value& ma
   return doc::RenderPath(out);
 }
 
+// Returns the first Pod or Job that the workload's controller would create, or nullopt if there is
+// none.
 std::optional<Replacement> FirstObjectOf(const Value& workload, base::Arena& arena) {
   // A paused Deployment still replaces its old Pods, but starts none from this template.
   if (doc::BoolAt(workload, {"spec", "paused"})) return std::nullopt;

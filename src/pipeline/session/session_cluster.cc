@@ -1,4 +1,5 @@
-// Feeds the objects of a cluster to a Session in place of manifests.
+// This part of Session evaluates the objects stored in a cluster in place of manifests, for `scan`
+// and `apply --cluster`.
 
 #include <memory>
 #include <string>

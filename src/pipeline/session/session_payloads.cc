@@ -51,8 +51,8 @@ void Session::EvaluatePayloads(const Take& take, policy::ExpressionObserver* obs
       inputs_.ReportDoubts(outlook.TakeDoubts());
     }
   }
-  // If nothing at all was checked, the run fails for that reason, so unread payloads are only
-  // warnings.
+  // If nothing at all was checked, the run fails for that reason, so payloads that no policy reads
+  // are then only warnings.
   for (const base::Error& error : unread) {
     sink_.Add(error, any_rows_ ? input::Severity::kError : input::Severity::kWarning);
   }

@@ -33,6 +33,7 @@ bool HasRow(std::span<const ResultRow> rows, const ResultRow& row) {
                              [&row](const ResultRow& other) { return IsSameRow(row, other); });
 }
 
+// Returns `row` with a property that names `file`, whose definitions gave this result.
 ResultRow WithDefinitions(ResultRow row, std::string_view file, base::Arena& arena) {
   policy::TextPairs properties(row.properties.begin(), row.properties.end(),
                                base::ArenaAllocator<policy::TextPair>(arena));
@@ -43,6 +44,8 @@ ResultRow WithDefinitions(ResultRow row, std::string_view file, base::Arena& are
 
 }  // namespace
 
+// Evaluates the object of `visit` again into `other`, using the definitions in the file
+// `definitions`.
 void Session::EvaluateAgain(const Visit& visit, std::string_view definitions, Visit& other,
                             Worker& worker, const Work& work) const {
   other.document = visit.document;
@@ -73,6 +76,8 @@ void Session::CheckWithRivals(Visit& visit, Worker& worker, const Work& work) co
   if (!visit.others.empty()) MergeOthers(visit);
 }
 
+// Merges the results for the other definitions into `visit`. A finding that only some definitions
+// give is marked with their file.
 void Session::MergeOthers(Visit& visit) {
   engine::Answer& answer = visit.result->answer;
   std::vector<std::pair<std::string_view, std::span<const ResultRow>>> views = {

@@ -43,6 +43,8 @@ bool Session::MayMutate(const policy::PolicyInfo& policy) {
   return policy.type == nullptr || policy.type->verb != policy::Verb::kValidate;
 }
 
+// Evaluates one manifest. With --check-pods, policies see the mutated Namespaces and the
+// LimitRanges and ResourceQuotas generated for them.
 base::Result<engine::ManifestResult> Session::Judge(
     const engine::Snapshot& snapshot, const input::Document& document, const doc::Value& old_object,
     const engine::ManifestOptions& options, base::Arena& arena,
@@ -74,6 +76,8 @@ base::Result<engine::ManifestResult> Session::Judge(
   return result;
 }
 
+// Returns the path at which the manifest describes the Pod or Job that --check-pods checks, or
+// nullopt if it checks none.
 std::optional<doc::Path> Session::CheckedPodPath(Visit& visit) const {
   const doc::Value& object = visit.result->answer.object;
   if (!options_.check_pods || !options_.evaluation.warns_of_pods || !object.is_map() ||

@@ -17,7 +17,8 @@ namespace portcullis::pipeline {
 
 Session::Trial Session::TrialOf(const policy::PolicyInfo& policy) {
   Trial trial;
-  // Autogen rules have a PolicyInfo of their own, so addresses cannot be compared.
+  // Compare policies by name and not by address, because autogen rules have a PolicyInfo of their
+  // own.
   trial.only = [this, &policy](const policy::PolicyInfo& other) {
     if (other.type == nullptr ||
         (other.name == policy.name && other.ns == policy.ns && other.type == policy.type))

@@ -1,3 +1,6 @@
+// A Flux `${VAR}` without a value makes some policy results meaningless. This file tries other
+// values in the variable's field, and turns ("withdraws") the results that depend on it into skips.
+
 #include "pipeline/session/unknown_values.h"
 
 #include <algorithm>
@@ -35,6 +38,8 @@ bool KeepsVerdict(std::span<const ResultRow> rows, const ResultRow& row) {
   });
 }
 
+// Returns true if the rule's text names the field at `path` or its parent, so that the rule may
+// read it.
 bool MentionsField(const project::RuleTerms& terms, const doc::Path& path) {
   // Rules may iterate over labels or limits without naming the key.
   const std::size_t size = path.size();
@@ -44,6 +49,8 @@ bool MentionsField(const project::RuleTerms& terms, const doc::Path& path) {
          (size > 1 && path.back().is_index() && terms.Mentions(path[size - 2].key));
 }
 
+// Returns true if the rule's text names each key of `path`, apart from `spec`, `template` and
+// `jobTemplate`.
 bool MentionsPath(const project::RuleTerms& terms, doc::PathView path) {
   return std::ranges::all_of(path, [&](const doc::PathStep& step) {
     return step.is_index() || step.key == "spec" || step.key == "template" ||
@@ -119,6 +126,8 @@ class UnknownValues {
     return candidate;
   }
 
+  // Tries candidate values in the unknown fields that the rule mentions. Returns a field whose
+  // value changes the results, or null.
   const UnknownField* Probe(const Session::Trial& trial, const project::RuleTerms& terms,
                             const std::function<bool(std::span<const ResultRow>)>& differs,
                             const ResultRow* finding) {

@@ -1,3 +1,7 @@
+// Turns the errors of the API server's own validation into results of a built-in policy, so that
+// output formats, baselines and inline ignores apply to them. It drops errors that may be due to an
+// encrypted value or an unknown Flux variable, and reports kinds that have no schema.
+
 #include "pipeline/session/validation_results.h"
 
 #include <algorithm>
