@@ -1,3 +1,6 @@
+// Tests the client for The Update Framework (TUF), which downloads Sigstore's trusted root, against
+// a repository that the tests sign and serve from memory.
+
 #include "signature/tuf.h"
 
 #include <gtest/gtest.h>

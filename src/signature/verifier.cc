@@ -1,3 +1,7 @@
+// Verifies an image's cosign signatures, attestations and Sigstore bundles for one attestor, the
+// signer that a policy trusts. This file checks that the signed content names the image, and
+// signer.cc checks who signed it.
+
 #include "signature/verifier.h"
 
 #include "go/time.h"
@@ -7,6 +11,7 @@
 namespace portcullis::signature {
 namespace {
 
+// Parses the CAs, log keys and timestamp authority that the attestor lists itself.
 base::Result<TrustedRoot> GivenTrust(const Attestor& attestor) {
   TrustedRoot given;
   if (!attestor.roots.empty()) {

@@ -1,3 +1,6 @@
+// Tests the verification of cosign signatures, attestations and bundles, against a private Sigstore
+// instance (CA, logs and timestamp authority) that the tests generate.
+
 #include "signature/verifier.h"
 
 #include <gtest/gtest.h>

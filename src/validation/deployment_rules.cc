@@ -1,3 +1,7 @@
+// Finds reasons why a cluster rejects an object that passes the API server's validation: duplicate
+// list keys under server-side apply, Pod Security admission, and Pod fields that must come from a
+// PriorityClass or RuntimeClass.
+
 #include "validation/deployment_rules.h"
 
 #include <algorithm>

@@ -1,3 +1,6 @@
+// Validates an object's metadata (name, labels, annotations, owner references and finalizers) and
+// label selectors, with the API server's error messages.
+
 #include "validation/metadata.h"
 
 #include "base/text.h"
@@ -8,6 +11,8 @@
 namespace portcullis::validation {
 namespace {
 
+// Checks `ownerReferences`: each needs its identifying fields, and at most one may be the
+// controller.
 void Owners(const Node& owners) {
   std::string controller;
   absl::flat_hash_set<std::string> seen;

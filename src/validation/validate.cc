@@ -1,3 +1,6 @@
+// The entry point of the validation that reproduces the API server's. It checks an object's
+// metadata, and then applies the rules of its built-in kind or the schema of its CRD.
+
 #include "validation/validate.h"
 
 #include <algorithm>
@@ -47,6 +50,7 @@ constexpr std::string_view kDeviceKinds = "DeviceClass ResourceClaim ResourceCla
 constexpr std::string_view kAnyFinalizerKinds =
     "PodDisruptionBudget CustomResourceDefinition APIService RuntimeClass Lease";
 
+// Returns the check that `metadata.name` must pass for this kind.
 Check NameRule(const schema::Kind& kind) {
   if (kind.custom || kind.group == "events.k8s.io") return Subdomain;
   if (kind.kind == "Service") return ServiceName;

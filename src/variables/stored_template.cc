@@ -1,3 +1,6 @@
+// Substitutes the `{{ }}` variables in a ConfigMap value that a Kyverno policy uses as a template,
+// within limits on nesting and size. In the code, a "hole" is one `{{ }}` variable.
+
 #include "variables/stored_template.h"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// Validation rules for HorizontalPodAutoscalers.
+// The API server's validation rules for HorizontalPodAutoscalers. Most functions are named after
+// what they check, and the rule table below (see rules.h) applies them to fields.
 
 #include "base/text.h"
 #include "validation/builtin/rules.h"
@@ -21,6 +22,8 @@ void ReplicaBounds(const Node& spec) {
       "must specify at least one Object or External metric to support scaling to zero replicas");
 }
 
+// Checks the `apiVersion` of an object reference, such as `scaleTargetRef`, from Kubernetes 1.34
+// on.
 void ReferenceVersion(const Node& reference) {
   if (schema::TargetKubernetes() < 34) return;
   const Node version = reference["apiVersion"];
@@ -58,6 +61,7 @@ void MetricTarget(const Node& target) {
     share.Invalid("must be greater than 0");
 }
 
+// Checks that exactly one of two fields is set. `first` and `second` are words for the message.
 void EitherTarget(const Node& usual, const Node& other, std::string_view first,
                   std::string_view second) {
   if (!usual && !other) usual.Required(Cat("must set either ", first, " or ", second));

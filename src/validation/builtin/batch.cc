@@ -1,4 +1,5 @@
-// Validation rules for Jobs and CronJobs.
+// The API server's validation rules for Jobs and CronJobs. Most functions are named after what they
+// check, and the rule table below (see rules.h) applies them to fields.
 
 #include "doc/edit.h"
 #include "go/text.h"
@@ -64,6 +65,7 @@ void SuccessRule(const Node& rule, std::int64_t completions) {
            " (the number of indexes in the specified succeededIndexes field)");
 }
 
+// Checks the fields of a Job that depend on `completionMode: Indexed`.
 void JobIndexes(const Node& spec) {
   const Node failed = spec["maxFailedIndexes"];
   const Node per_index = spec["backoffLimitPerIndex"];
@@ -116,6 +118,8 @@ void FailureRule(const Node& rule, const Node& spec, const NameSet& containers) 
     name.Invalid("must be one of the container or initContainer names in the pod template");
 }
 
+// Checks a Job's `podFailurePolicy` and `podReplacementPolicy`, and the `restartPolicy` of its
+// Pods.
 void JobFailures(const Node& spec) {
   const Node policy = spec["podFailurePolicy"];
   const NameSet containers = policy ? ContainerNames(spec["template"]["spec"]) : NameSet();
@@ -131,6 +135,7 @@ void JobFailures(const Node& spec) {
   if (policy) restart.Invalid("only \"Never\" is supported when podFailurePolicy is specified");
 }
 
+// Checks that a Job has the Pod labels and the selector that the API server generates for it.
 void GeneratedSelector(const Node& job) {
   const Node labels = job["spec"]["template"]["metadata"]["labels"];
   doc::MapBuilder generated;

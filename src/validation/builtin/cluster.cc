@@ -1,5 +1,6 @@
-// Validation rules for small kinds that extend or describe a cluster: APIServices, RuntimeClasses,
-// Leases, Events, Nodes and CertificateSigningRequests.
+// The API server's validation rules for APIServices, RuntimeClasses, Leases, Events, Nodes and
+// CertificateSigningRequests. Most functions are named after what they check, and the rule tables
+// below (see rules.h) apply them to fields.
 
 #include <set>
 

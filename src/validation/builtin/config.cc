@@ -1,4 +1,6 @@
-// Validation rules for ConfigMaps, Secrets and Namespaces. No message shows the value of a Secret.
+// The API server's validation rules for ConfigMaps, Secrets and Namespaces. No message shows the
+// value of a Secret. Most functions are named after what they check, and the rule table below (see
+// rules.h) applies them to fields.
 
 #include "go/encoding.h"
 #include "json/json.h"
@@ -11,6 +13,7 @@ constexpr std::size_t kMaxDataBytes = 1'048'576;
 
 void DataKey(const Node& entry) { ConfigKey(entry.With(entry.name())); }
 
+// Returns the total size of a map's base64 values after decoding.
 std::size_t DecodedBytes(const Node& data) {
   std::size_t size = 0;
   for (const Node& entry : data.Each()) size += (entry.Text().find_last_not_of('=') + 1) * 3 / 4;

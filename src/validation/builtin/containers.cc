@@ -1,5 +1,6 @@
-// Validation rules that need only a single container: ports, environment variables, mounts, probes
-// and restart rules.
+// The API server's validation rules for a single container: ports, environment variables, mounts,
+// probes and restart rules. Most functions are named after what they check, and the rule table
+// below (see rules.h) applies them to fields.
 
 #include <algorithm>
 
@@ -27,6 +28,8 @@ void EnvName(const Node& name) {
       "than '='");
 }
 
+// Reports an error unless `count`, the number of sources that are set, is 1. `choices` lists them
+// for the message.
 void OneSource(const Node& node, std::string_view choices, std::size_t count) {
   if (count == 0) node.With("").Invalid(Cat("must specify one of: ", choices));
   if (count > 1) node.With("").Invalid("may not have more than one field specified at a time");
@@ -107,6 +110,7 @@ void MountOptions(const Node& mount, const Node& container) {
     recursive.Forbidden("may only be specified when mountPropagation is None or not specified");
 }
 
+// Reports the items of `list` whose `field` repeats that of an earlier item.
 void Distinct(const Node& list, std::string_view field) {
   if (list.Count() < 2) return;
   NameSet seen;
@@ -115,6 +119,7 @@ void Distinct(const Node& list, std::string_view field) {
   }
 }
 
+// Reports the items of `list` whose `field` equals the `other_field` of an item in `others`.
 void Disjoint(const Node& list, std::string_view field, const Node& others,
               std::string_view other_field) {
   NameSet taken;
@@ -245,6 +250,8 @@ constexpr Rule kContainerRows[] = {
 
 constinit const RuleTable kContainerRules{"core.v1", kContainerRows};
 
+// Checks a downward API `fieldRef`. `supported` lists the field paths that are allowed here,
+// separated by spaces.
 void DownwardField(const Node& reference, std::string_view supported) {
   constexpr std::string_view kKnown =
       "metadata.annotations metadata.labels metadata.name metadata.namespace metadata.uid "

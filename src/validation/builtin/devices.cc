@@ -1,5 +1,6 @@
-// Validation rules for the kinds of dynamic resource allocation that users write: DeviceClass,
-// ResourceClaim and ResourceClaimTemplate.
+// The API server's validation rules for the kinds of dynamic resource allocation that users write:
+// DeviceClass, ResourceClaim and ResourceClaimTemplate. Most functions are named after what they
+// check, and the rule table below (see rules.h) applies them to fields.
 
 #include <cstddef>
 #include <string>

@@ -1,4 +1,5 @@
-// Validation rules for Endpoints and EndpointSlices.
+// The API server's validation rules for Endpoints and EndpointSlices. Most functions are named
+// after what they check, and the rule tables below (see rules.h) apply them to fields.
 
 #include <algorithm>
 

@@ -1,4 +1,5 @@
-// Validation rules for FlowSchemas and PriorityLevelConfigurations.
+// The API server's validation rules for FlowSchemas and PriorityLevelConfigurations. Most functions
+// are named after what they check, and the rule table below (see rules.h) applies them to fields.
 
 #include <cmath>
 

@@ -1,4 +1,6 @@
-// Validation rules for Ingresses, IngressClasses, NetworkPolicies and ServiceCIDRs.
+// The API server's validation rules for Ingresses, IngressClasses, NetworkPolicies and
+// ServiceCIDRs. Most functions are named after what they check, and the rule table below (see
+// rules.h) applies them to fields.
 
 #include "schema/names.h"
 #include "validation/builtin/rules.h"
@@ -116,6 +118,7 @@ void Peer(const Node& peer) {
     peer.Forbidden("may not specify both ipBlock and another peer");
 }
 
+// Checks that the `except` ranges of an `ipBlock` are strict subsets of its `cidr`.
 void BlockExceptions(const Node& block) {
   const auto outer = ParseLenientCidr(block["cidr"].Text());
   if (!outer) return;

@@ -1,5 +1,6 @@
-// Validation rules for Pods and Pod templates: their own fields, and the references from containers
-// to volumes and claims.
+// The API server's validation rules for Pods and Pod templates: their own fields, and the
+// references from containers to volumes and claims. Most functions are named after what they check,
+// and the rule table below (see rules.h) applies them to fields.
 
 #include <algorithm>
 #include <set>
@@ -65,6 +66,8 @@ void EnvFileVolumes(const Node& spec) {
   });
 }
 
+// Checks a container's `resources.claims`. `declared` holds the names in the Pod's
+// `resourceClaims`.
 void ClaimReferences(const Node& claims, const std::set<std::string_view>& declared) {
   // The requests seen so far for each claim. The empty string stands for the whole claim.
   absl::flat_hash_map<std::string_view, NameSet> requests;
@@ -87,6 +90,8 @@ void ClaimReferences(const Node& claims, const std::set<std::string_view>& decla
   }
 }
 
+// Checks the containers against the rest of the Pod: unique names, resource claims, sleep hooks and
+// resize policies.
 void ContainersInPod(const Node& spec) {
   std::set<std::string_view> declared;
   for (const Node& claim : spec["resourceClaims"].Each()) declared.insert(claim["name"].Text());
@@ -110,6 +115,7 @@ void ContainersInPod(const Node& spec) {
   });
 }
 
+// Adds the container's host ports to `taken`, and reports those that are already there.
 void ClaimHostPorts(const Node& container, absl::flat_hash_set<std::string>& taken) {
   for (const Node& port : container["ports"].Each()) {
     const Node number = port["hostPort"];

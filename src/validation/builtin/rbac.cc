@@ -1,4 +1,5 @@
-// Validation rules for Roles, ClusterRoles and their bindings.
+// The API server's validation rules for Roles, ClusterRoles and their bindings. Most functions are
+// named after what they check, and the rule table below (see rules.h) applies them to fields.
 
 #include "validation/builtin/rules.h"
 

@@ -1,4 +1,6 @@
-// Validation rules for compute resources: requests and limits, ResourceQuotas and LimitRanges.
+// The API server's validation rules for requests and limits, ResourceQuotas and LimitRanges. Most
+// functions are named after what they check, and the rule table below (see rules.h) applies them to
+// fields.
 
 #include "absl/container/flat_hash_map.h"
 #include "go/text.h"
@@ -50,6 +52,7 @@ void ResourceAmount(const Node& amount) {
   if (counted && amount.Amount().MilliValue() % 1000 != 0) amount.Invalid("must be an integer");
 }
 
+// Checks that an amount of huge pages is a multiple of the page size in its name.
 void WholePages(const Node& amount) {
   const std::int64_t page =
       amount.With(amount.name().substr(kHugePages.size())).Amount().Whole().value_or(0);
@@ -57,6 +60,8 @@ void WholePages(const Node& amount) {
     amount.Invalid(Cat(amount.Text(), " is not positive integer multiple of ", amount.name()));
 }
 
+// Checks the names and amounts of requests and limits, and compares each request with its limit.
+// `name_rule` checks a resource's name.
 void Requirements(const Node& resources, const Node& limits, Check name_rule) {
   const Node requests = resources["requests"];
   bool huge = false;
@@ -155,6 +160,7 @@ bool IsScope(std::string_view scope) {
          (scope == "VolumeAttributesClass" && schema::TargetKubernetes() >= 33);
 }
 
+// Returns true if a ResourceQuota with this scope may limit the resource.
 bool ScopeTracks(std::string_view scope, std::string_view resource) {
   if (scope == "VolumeAttributesClass")
     return IsOneOf(resource, "persistentvolumeclaims requests.storage");

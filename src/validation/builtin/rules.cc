@@ -1,3 +1,6 @@
+// Walks an object of a built-in kind together with its schema, and applies the validation rules
+// that the tables in this directory list for each API type, such as ContainerPort.
+
 #include "validation/builtin/rules.h"
 
 #include <vector>

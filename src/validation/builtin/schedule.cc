@@ -1,3 +1,5 @@
+// Validates a CronJob's `spec.schedule`, with the API server's error messages.
+
 #include "validation/builtin/schedule.h"
 
 #include <algorithm>

@@ -1,5 +1,6 @@
-// Validation rules for affinity, tolerations, topology spread, scheduling gates and
-// PriorityClasses.
+// The API server's validation rules for affinity, tolerations, topology spread, scheduling gates
+// and PriorityClasses. Most functions are named after what they check, and the rule tables below
+// (see rules.h) apply them to fields.
 
 #include "absl/container/flat_hash_map.h"
 #include "base/join.h"
@@ -45,6 +46,8 @@ void Weight(const Node& weight) {
   if (weight.Int() < 1 || weight.Int() > 100) weight.Invalid("must be in the range 1-100");
 }
 
+// Checks the `matchLabelKeys` and `mismatchLabelKeys` of an affinity term or topology spread
+// constraint against its `labelSelector`.
 void LabelKeys(const Node& term) {
   const Node selector = term["labelSelector"];
   if (!selector)

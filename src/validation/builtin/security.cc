@@ -1,5 +1,6 @@
-// Validation rules for security contexts, host namespaces, operating systems, and the seccomp and
-// AppArmor annotations.
+// The API server's validation rules for security contexts, host namespaces, operating systems, and
+// the seccomp and AppArmor annotations. Most functions are named after what they check, and the
+// rule table below (see rules.h) applies them to fields.
 
 #include <algorithm>
 
@@ -167,6 +168,8 @@ void OperatingSystem(const Node& spec) {
   ForbidFields(spec, "resources", "may not be set for a windows pod");
 }
 
+// Checks that a seccomp or AppArmor profile field agrees with the older annotation for the same
+// setting. `module` names which of the two it is, for the message.
 void ProfileAgrees(const Node& profile, const Node& annotation, std::string_view module) {
   const Node type = profile["type"];
   if (!annotation || !IsOneOf(type.Text(), "Localhost RuntimeDefault Unconfined")) return;

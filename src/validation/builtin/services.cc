@@ -1,5 +1,6 @@
-// Validation rules for Services. The cluster's address ranges, node port range and IP families are
-// unknown here, so they are not checked.
+// The API server's validation rules for Services. The cluster's address ranges, node port range and
+// IP families are unknown here, so they are not checked. Most functions are named after what they
+// check, and the rule table below (see rules.h) applies them to fields.
 
 #include "absl/container/flat_hash_map.h"
 #include "go/text.h"

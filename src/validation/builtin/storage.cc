@@ -1,4 +1,6 @@
-// Validation rules for PersistentVolumes, PersistentVolumeClaims and StorageClasses.
+// The API server's validation rules for PersistentVolumes, PersistentVolumeClaims, StorageClasses
+// and the CSI kinds. Most functions are named after what they check, and the rule tables below (see
+// rules.h) apply them to fields.
 
 #include <map>
 #include <set>
@@ -9,6 +11,7 @@
 namespace portcullis::validation {
 namespace {
 
+// Checks that ReadWriteOncePod is not combined with another access mode.
 void ExclusiveAccess(const Node& modes) {
   if (modes.Contains("ReadWriteOncePod") &&
       (modes.Contains("ReadWriteOnce") || modes.Contains("ReadOnlyMany") ||

@@ -1,3 +1,6 @@
+// The API server's rules for an UPDATE of a built-in kind: which fields are immutable, and how
+// others may change. The table kUpdateRules near the end lists them by kind.
+
 #include "validation/builtin/updates.h"
 
 #include <algorithm>
@@ -15,6 +18,7 @@ namespace {
 
 constexpr std::string_view kImmutable = "field is immutable";
 
+// Returns the node with the value that the stored (old) object has at the same path.
 Node Stored(const Node& node) {
   const doc::Value* old = doc::Lookup(node.context().old, node.SourcePath());
   return node.With(old == nullptr ? doc::Value() : *old);
@@ -121,6 +125,7 @@ void OnlyNarrowsNodeChoice(const Node& spec) {
   }
 }
 
+// Checks that an update leaves a Pod's AppArmor and mirror Pod annotations unchanged.
 void FixedAnnotations(const Node& annotations) {
   for (const Node& side : {annotations, Stored(annotations)}) {
     for (const Node& entry : side.Each()) {

@@ -1,4 +1,6 @@
-// Validation rules for the volume sources of Pods and PersistentVolumes.
+// The API server's validation rules for the volume sources of Pods and PersistentVolumes. Most
+// functions are named after what they check, and the rule table below (see rules.h) applies them to
+// fields.
 
 #include "go/text.h"
 #include "schema/names.h"
@@ -65,6 +67,7 @@ void DownwardFile(const Node& file) {
   }
 }
 
+// Checks a projected volume: a source may have only one type, and file paths must not collide.
 void Projection(const Node& projected) {
   NameSet paths;
   for (const Node& source : projected["sources"].Each()) {

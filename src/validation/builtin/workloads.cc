@@ -1,5 +1,6 @@
-// Validation rules for Deployments, ReplicaSets, StatefulSets, DaemonSets, ReplicationControllers
-// and PodDisruptionBudgets.
+// The API server's validation rules for Deployments, ReplicaSets, StatefulSets, DaemonSets,
+// ReplicationControllers and PodDisruptionBudgets. Most functions are named after what they check,
+// and the rule tables below (see rules.h) apply them to fields.
 
 #include "doc/edit.h"
 #include "go/text.h"
@@ -15,6 +16,7 @@ void LongRunningPodTemplate(const Node& spec, std::string_view controller) {
     deadline.Forbidden(Cat("activeDeadlineSeconds in ", controller, " is not Supported"));
 }
 
+// Checks the selector and Pod template of a Deployment, ReplicaSet, StatefulSet or DaemonSet.
 void Workload(const Node& object) {
   const Node kind = object["kind"];
   const Node spec = object["spec"];

@@ -1,3 +1,6 @@
+// Validates a CustomResourceDefinition as the API server does: its names, versions, subresources,
+// printer columns and conversion. The checks of its schemas start in schema_keywords.cc.
+
 #include "validation/crd/definition.h"
 
 #include <utility>
@@ -79,6 +82,7 @@ void DeprecationWarning(const Node& version) {
   }
 }
 
+// Returns true if the JSON path starts with a dot, and otherwise reports an error.
 bool DottedPath(const Node& path) {
   if (path.IsEmpty()) {
     path.Required();

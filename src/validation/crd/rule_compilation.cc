@@ -152,6 +152,8 @@ class RuleCompiler {
     return nullptr;
   }
 
+  // Adds an expression's estimated cost to the schema's total, and reports it if it exceeds the
+  // limit for a single rule, unless the schema is unchanged.
   void Charge(const Node& source, std::uint64_t cost) {
     if (cost > kRuleBudget && !unchanged_)
       source.Forbidden(OverBudget(Cat("estimated ", source.name(), " cost"), cost, kRuleBudget));

@@ -1,3 +1,7 @@
+// Estimates the worst-case cost of a CEL rule in a CRD's x-kubernetes-validations, as the API
+// server does when the CRD is written. The cost follows from the rule's calls and from the sizes
+// that the schema allows.
+
 #include "validation/crd/rule_cost.h"
 
 #include <algorithm>
@@ -30,6 +34,7 @@ struct Extent {
 
 Extent Exactly(std::uint64_t size) { return {size, size}; }
 
+// Returns the smallest range that covers both ranges.
 Extent Either(const Extent& a, const Extent& b) {
   return {std::min(a.least, b.least), std::max(a.most, b.most)};
 }
@@ -88,6 +93,7 @@ bool IsScalarType(const cel::Type& type) {
          type.kind == kInt || type.kind == kTimestamp || type.kind == kUint;
 }
 
+// Returns the cost of reading the whole string once, at its largest size.
 std::uint64_t Scan(const Estimate& text) { return Scaled(text.Most(), kPerByte); }
 
 std::uint64_t RegexCost(Operands operands) {

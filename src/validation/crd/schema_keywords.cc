@@ -62,6 +62,7 @@ void ListMapKeys(const Node& schema) {
   }
 }
 
+// Checks that the items of a list of type `set` are atomic.
 void SetItems(const Node& items) {
   constexpr std::string_view kAtomic =
       "must be atomic as item of a list with x-kubernetes-list-type=set";
@@ -71,6 +72,8 @@ void SetItems(const Node& items) {
     items[kMapType].Report(Reason::kInvalid, "null", kAtomic);
 }
 
+// Checks the keywords that say how a value is merged: x-kubernetes-map-type, -list-type and
+// -list-map-keys.
 void MergeKeywords(const Node& schema) {
   if (const Node map = schema[kMapType]) {
     MustBe(schema["type"], "object", "x-kubernetes-map-type is specified");
@@ -317,6 +320,7 @@ void Structure(const Node& schema, std::string_view role) {
         "x-kubernetes-preserve-unknown-fields");
 }
 
+// Checks the root of a schema whose CRD has the status subresource, which allows fewer keywords.
 void RootWithStatus(const Node& schema) {
   if (schema["type"] && schema["type"] != "object")
     return schema["type"].Invalid(

@@ -1,3 +1,6 @@
+// Evaluates the CEL rules of a CRD (x-kubernetes-validations) on a custom resource, with the API
+// server's cost budget and error messages.
+
 #include "validation/custom/cel_rules.h"
 
 #include <algorithm>
@@ -59,6 +62,7 @@ CompiledRule CompileRule(const Node& rule, std::string_view field) {
   return entry->second;
 }
 
+// Converts a string with the format duration, date, date-time or byte to the matching CEL type.
 doc::Value TypedString(const doc::Value& value, std::string_view format, base::Arena& arena) {
   const std::string_view text = value.as_string();
   if (format == "duration") {
@@ -135,6 +139,7 @@ Node NodeAtFieldPath(Node node, const schema::Schema* schema, std::string_view f
   return node;
 }
 
+// Returns the text that names a rule in errors: its `message`, or else its expression.
 std::string_view RuleTitle(const Node& rule) {
   return go::TrimSpace(rule[rule["message"].IsEmpty() ? "rule" : "message"].Text());
 }

@@ -1,3 +1,6 @@
+// Checks a value in a custom resource against the OpenAPI keywords of its CRD's schema, such as
+// `type`, `pattern`, `minimum` and `oneOf`, with the API server's error messages.
+
 #include "validation/custom/keywords.h"
 
 #include <algorithm>
@@ -191,6 +194,7 @@ Alternatives TryEach(const Node& node, std::span<const doc::Value> schemas) {
   return out;
 }
 
+// Checks a value against `anyOf`, `oneOf`, `allOf` and `not`.
 void Junctors(const Node& node, const doc::Value& keywords) {
   auto& errors = node.context().errors;
   const auto must = [&](const auto&... words) {

@@ -1,3 +1,7 @@
+// Validates a custom resource by walking it together with its CRD's schema. It checks OpenAPI
+// keywords, embedded resources, duplicate list items and CEL rules. On UPDATE, unchanged values may
+// stay invalid, which Kubernetes calls ratcheting.
+
 #include "validation/custom/structural.h"
 
 #include <algorithm>
@@ -126,6 +130,7 @@ bool EmbeddedResource(const Position& at) {
   return true;
 }
 
+// Checks the replica count at `path`, which the CRD's scale subresource names.
 void ScaleReplicas(const Node& object, std::string_view path) {
   if (path.empty()) return;
   Node replicas = object;
