@@ -71,7 +71,7 @@ class NamespaceJudge {
     for (const auto& [uid, other] : shops_) {
       if (other.team != TeamOf(write.before) || other.joined_version > owner.left_version) continue;
       // A revocation does not wait for a change that this leader has queued after its first pass.
-      const auto rest = actor_.rests().lower_bound(other.joined_milliseconds);
+      const auto rest = actor_.rests().upper_bound(other.joined_milliseconds);
       const bool may_be_queued = other.joined_milliseconds > elected_milliseconds_ &&
                                  (rest == actor_.rests().end() || *rest > write.time);
       if (!verdict_.Allow("deleted: a revocation has passed a new member",
