@@ -140,8 +140,9 @@ bool SparesControllers(const doc::Value& policy) {
 }
 
 Effect MutationEffectOf(const Variant& variant) {
-  // Kyverno 1.19 does not mutate Pod templates for such a policy, and switching from Kyverno must
-  // not start a rollout.
+  // Kyverno 1.19 does not mutate Pod templates if the policy also matches
+  // `pods/ephemeralcontainers`. Portcullis then mutates a template only in an update that changes
+  // it anyway, so that switching from Kyverno does not start a rollout.
   if (variant.is_beside_debugging) return Effect::kMutatesChanges;
   // Kyverno rewrites expressions by text replacement, so their spelling decides whether its
   // generated rule works.

@@ -103,9 +103,10 @@ bool IsConstantSelector(const Value& part) {
   });
 }
 
-// Returns true if the rule's preconditions read more than the trigger. Each context entry counts as
-// a lookup, because Kyverno keeps the context and `images` of the new trigger when it evaluates the
-// old one.
+// Returns true if the rule's preconditions depend on more than the trigger object, such as the
+// clock, a random value or the requesting user. Reading `images` or any context entry counts too:
+// when Kyverno evaluates the old version of an updated trigger, it reuses the values that it
+// computed for the new version.
 bool HasUnsteadyConditions(const Value& rule) {
   base::Arena arena;
   doc::ListBuilder lookups;
@@ -468,8 +469,10 @@ void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number,
     entry.uid = MetadataField(document, "uid");
   entry.generation = IntegerAt(document, {"metadata", "generation"});
   entry.digest = analysis.digest;
-  // The snapshot's index normally has the policy's own entry. For a policy that checks images
-  // again, the index adds updates of Pods, so the original entry is used instead.
+  // An index entry says which requests or objects a policy matches. A cleanup policy has its entry
+  // in `facts`, and most other policies use the one in the snapshot's index. For a policy with
+  // `rejudges_images`, that index also matches Pod updates that the policy does not ask for, so the
+  // catalog takes the unchanged entry from the policy set.
   std::optional<policy::IndexEntry> own = facts.index;
   if (!own && info.rejudges_images) own = set.index_entry(number);
   const auto family = std::ranges::find(snapshot_->policies->families(), &set,

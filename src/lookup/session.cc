@@ -32,8 +32,10 @@ bool Memo::is_complete() const {
 bool Session::IsRandomCall() {
   Memo::RandomCalls& calls = memo_.random_calls[policy_];
   std::size_t& refused = refused_random_calls_[policy_];
-  // Every call up to the awaited one that has no random value is already in the Memo. So the first
-  // new calls of this evaluation are the random ones.
+  // The policy is evaluated again after each wait, and repeats its calls. Up to the awaited call,
+  // each call without a random value is found in the Memo and does not get here. So the first
+  // `calls.count` new calls are the random ones. One more new call before the policy has repeated
+  // the awaited call shows that the awaited call was random too.
   if (refused == calls.count) {
     if (calls.awaited == nullptr || is_waiting_) return false;
     calls = {nullptr, calls.count + 1};

@@ -83,9 +83,10 @@ bool IsGrantedByPlan(const Survey& survey, const Requirement& needed, const Valu
       return GrantsCloudProvider(survey, needed.entry, policy, findings);
     case kKmsKey:
       return true;
-    // ChooseLookUps and ChooseRules grant the first three types as far as Kyverno has them.
-    // Kyverno's flags and Deployments decide about the next three, and the chart enables the
-    // registry by default.
+    // The remaining types need no grant from this function. ChooseLookUps and ChooseRules grant
+    // kLookUp, kParameters and kRule, as far as Kyverno has those permissions. Kyverno's flags and
+    // Deployments decide kController, kExceptionNamespace and kTenantsHttp. The chart enables
+    // kRegistry by default.
     case kLookUp:
     case kParameters:
     case kRule:

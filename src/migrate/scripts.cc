@@ -86,8 +86,10 @@ std::vector<PlanFile> PlanFiles(const Survey& survey, const ChartValues& values,
       {"values.yaml", notice + yaml_of(values.values)},
       {"controllers.yaml", notice + yaml_of(values.controllers)},
       {"settings.yaml", yaml_of(MapWithoutUnset(arena, {{"kyvernoSettings", values.settings}}))}};
-  // No script can stop a commit, so the plan withholds the stages that would start a classic policy
-  // which the user has not accepted.
+  // Portcullis would start running the *sleeping* policies, which are the classic policies that
+  // Kyverno does not run. In a migration through Git, the user commits a stage's values file, and
+  // no script can block that commit. So the plan has only the file of the observe stage until the
+  // user has accepted every sleeping policy.
   const bool may_enforce = survey.sleeping.Unaccepted().empty();
   for (const Stage stage : kStages) {
     if (may_enforce || stage == Stage::kObserve)

@@ -42,8 +42,9 @@ std::string_view ScriptOf(Step step);
 // running a script, or both.
 std::string CommitOf(Step step);
 
-// The state of both engines. A list that is named after a condition holds the reasons why the
-// condition is not met, so an empty list means that it is met.
+// The state of Kyverno and Portcullis in the cluster. Some lists have names that sound like
+// booleans, such as `portcullis_is_ready`. Such a list holds the reasons why its name is false, so
+// an empty list means true.
 struct Status {
   bool has_kyverno = false;
   std::vector<std::string> kyverno_enforces;

@@ -88,8 +88,9 @@ class TemplateReadFinder {
     base::Arena arena;
     const auto compiled = variables::Template::Compile(part, {}, arena);
     for (const variables::Hole& hole : compiled.holes()) {
-      // The pass over the whole rule has already recorded the embedded variables of a `variable`
-      // entry.
+      // Way::kCopied means that `part` belongs to a `variable` context entry. Find has already
+      // scanned the whole rule and recorded each `{{ }}` there that has text around it, so this
+      // pass skips those.
       if (alone == Way::kCopied && hole.is_embedded) continue;
       const variables::ScannedText scanned = variables::ScanText(hole.text);
       for (const variables::Piece& piece : scanned.pieces) {

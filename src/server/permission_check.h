@@ -36,9 +36,11 @@ void CheckPermissions(const doc::Value& policy, const PermissionSettings& settin
                       const Generation& generation, lookup::Session& session,
                       const std::vector<std::string>& others, engine::Answer& answer);
 
-// Returns the warning for a TTL label on this resource, or an empty string. The warning says why
-// the label will delete nothing, or that it will delete a Namespace without a permission of its
-// own. If the session is waiting afterwards, the caller must discard the result.
+// Returns the warning for a TTL label on an object of `resource`, or an empty string if none is
+// needed. The warning says that the label has no effect, because the ttl controller is disabled or
+// lacks permissions. Or it says that the label will delete a Namespace, because the permission to
+// clean up Namespaces also covers TTL labels. If `session` is waiting for an API response
+// afterwards, the caller must discard the result.
 std::string TtlWarning(const controllers::KindResource& resource,
                        const PermissionSettings& settings, const Generation& generation,
                        lookup::Session& session);

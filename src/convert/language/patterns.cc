@@ -52,9 +52,11 @@ std::vector<std::vector<std::string>> TermsOf(std::string_view text) {
 
 class PatternTranslator {
  public:
-  // `missing_key` is the Entry::track number of one anchor's key. If it is given, the outcome
-  // describes values that lack this key, and `misses_key` is true where the matcher looks for it.
-  // Negation anchors are then ignored, because their own failure is never an error.
+  // `missing_key` identifies the key of one anchor in the pattern by its Entry::track number. If it
+  // is given, the translator describes what happens to values that lack this key:
+  // PatternOutcome::misses_key is the condition under which the matcher looks for the key and does
+  // not find it. The translator then ignores negation anchors, `X(key)`, because the failure of
+  // such an anchor is never reported as an error.
   explicit PatternTranslator(const Scope& scope, std::optional<std::uint32_t> missing_key = {})
       : scope_(scope),
         job_(scope.job()),

@@ -103,9 +103,10 @@ Value ConditionsFor(const Value& spec, const Expr& is_named, Rule rule, const So
         "trigger");
   SpecWriter writer(rule.selection, source, job);
   std::vector<Value> out;
-  // If an exception's conditions end in an error, it exempts nothing, but a generate or
-  // mutate-existing rule does not run. For a native policy the conditions get no name, so that they
-  // take the exception's name.
+  // When the conditions of a classic exception end in an error, the exception exempts nothing, but
+  // a generate or mutate-existing rule (`writes`) still does not run. So for those rules, the new
+  // exception also matches on an error. For a native policy, the match conditions stay unnamed
+  // here, because they later take the exception's name.
   for (const auto& [name, test] :
        {std::pair{"match", matches},
         std::pair{"conditions", writes ? Or(verdict.holds, verdict.error) : verdict.holds}}) {

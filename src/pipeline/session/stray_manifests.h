@@ -12,10 +12,16 @@
 
 namespace portcullis::pipeline {
 
-// Reports an error for a directory in `after_resources` that has workloads and no policy. If the
-// directory comes after the policies, workloads that a policy may look up do not count. If the run
-// has no errors, one warning then names the other arguments that hold manifests and no policy. It
-// also names the stray manifests whose own warnings -q hides. Call it after Inputs::Build.
+// Reports manifests that were passed as policies by mistake. Call it after Inputs::Build.
+// `after_resources` holds the path arguments that follow -r and its value.
+//
+// The function reports an error for each directory among them that has workloads and no policy. If
+// an earlier one of these arguments has a policy, the function ignores workloads that a policy may
+// look up.
+//
+// If the run has no errors, the function prints one warning that names the remaining arguments with
+// manifests and no policy. With -q, which hides the warnings about single files, this warning also
+// names the files with unused manifests in policy directories.
 void ReportStrayManifests(std::span<const std::string> after_resources, Inputs& inputs,
                           DiagnosticSink& sink);
 

@@ -59,10 +59,11 @@ base::Result<PathSet> SkippedEntriesOf(const std::string& tree,
   return names;
 }
 
-// Returns the relative paths in the index of the empty `tree` that the repository's sparse-checkout
-// patterns leave out. The current index is not enough, because it lacks the files that the branch
-// has deleted. If Git cannot apply the patterns, the result is empty, which only causes needless
-// writes.
+// Returns the relative paths that the repository's sparse-checkout patterns exclude from the commit
+// being exported. `tree` is the export directory: its Git index lists that commit, but no files are
+// written yet. The repository's own index cannot give the answer, because it lacks the files that
+// the current branch has deleted. If Git cannot apply the patterns, the result is empty, and the
+// caller only writes more files than it needs.
 PathSet EntriesOutsideSparsePatterns(const std::string& repository,
                                      const std::string& git_directory, const std::string& tree) {
   const std::string patterns = git_directory + "/info/sparse-checkout";

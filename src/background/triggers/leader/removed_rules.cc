@@ -307,10 +307,11 @@ bool RemovedRules::WasOnlyKept(const TriggerRule& successor, const Owner& owner,
   const std::vector<Downstream>& taken = states_.Of({successor.id, owner.trigger_uid}).objects;
   if (taken.empty() || !records_.contains(successor.id)) return false;
   if (object.left_because && states_.Of(owner).successor == successor.id) return true;
-  // A new leader knows neither `left_because` nor `successor`, so it infers the answer. Suppose
-  // that both rules generate one object per trigger under the same name template, and the successor
-  // has taken such an object over. Then the removed rule no longer generated the trigger's other
-  // objects.
+  // `left_because` and `successor` are lost when the leader changes, so the answer must be
+  // inferred. If both rules generate one object per trigger under the same name template, a trigger
+  // has only one current object. If the successor owns an object that is no newer than the
+  // successor itself, it has taken that current object over. So `object` is a leftover that the
+  // removed rule had stopped generating.
   return successor.has_one_target &&
          successor.target_digest == records_.at(owner.rule).target_digest &&
          std::ranges::any_of(taken, [&](const Downstream& one) {

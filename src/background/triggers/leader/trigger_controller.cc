@@ -424,9 +424,11 @@ void TriggerController::NoteProgress() {
   }
 }
 
-// Returns the checkpoint to store. If facts about a rule's objects (SyncMarks) have not reached the
-// journal yet, the result tells the next leader to derive them again, in ReplaceLostMarks and
-// NoteTarget. At worst, that leaves more changes to the user.
+// Returns the checkpoint to store. While Portcullis predicts Kyverno's behavior, a rule may have
+// SyncMarks (facts about its generated objects) that are not in the journal yet. For such a rule,
+// the result sets `lacks_marks` and keeps the last saved `target_digest`, so that the next leader
+// rebuilds the marks in ReplaceLostMarks and NoteTarget. At worst, more changes then wait for the
+// user's approval.
 Checkpoint TriggerController::StorableCheckpoint() const {
   Checkpoint out = checkpoint_;
   for (auto& [id, record] : out.rules) {

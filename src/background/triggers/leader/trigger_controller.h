@@ -165,8 +165,9 @@ class TriggerController {
   bool WasHandledByLastLeader(const AcceptedRequest& request);
   void OnRequestedWork(const RequestedWork& work, std::function<void()> done);
   void NoteProgress();
-  // Turning the prediction off must delete nothing, so each rule first holds the deletions that
-  // were already due. This ends that phase for the rules whose holds are all in the journal.
+  // Setting --predict-kyverno=false must not itself delete objects. So each rule first goes through
+  // a phase in which it holds back the deletions that were already due. This function ends the
+  // phase for each rule that has processed its triggers and saved all its holds in the journal.
   void NoteEndOfPrediction();
   // Lists recently handled triggers in the checkpoint, so that the next leader does not repeat
   // them. `paths` are the resources whose progress has just been noted there.

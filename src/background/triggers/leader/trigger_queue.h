@@ -168,7 +168,8 @@ class TriggerQueue {
     bool is_searched = false;
     // How many attempts have failed since that search queued the item.
     unsigned errors_in_search = 0;
-    // True if the item waits for ActiveRule::heir_search before it deletes an object.
+    // True if the item puts off deleting an object until ActiveRule::heir_search has run the rule
+    // for older triggers. One of those triggers (an *heir*) may still need the object.
     bool awaits_heirs = false;
     // True if the item has nothing to do until one of `deletions` may go on.
     bool awaits_jobs = false;

@@ -77,8 +77,9 @@ struct RuleRecord {
   std::int64_t content_digest = 0;
   // The UIDs of the objects whose mutation by a mutate-existing rule is held.
   std::set<std::string> held_targets = {};
-  // If `held_targets` ran out of room, each target that was created up to this second counts as
-  // held. Otherwise 0.
+  // When `held_targets` cannot list every held object, this is a time in Unix seconds, and the
+  // mutation of every target created up to that time counts as held. It is 0 if `held_targets` is
+  // complete.
   std::int64_t holds_targets_until = 0;
   // `deletes` is false now, but was true for an earlier version of the policy.
   bool has_deleted = false;

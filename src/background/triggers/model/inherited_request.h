@@ -38,9 +38,11 @@ void InheritRequest(std::vector<Predecessor> predecessors, const std::string& ch
 const Predecessor* UndisputedPredecessor(const TriggerRule& rule,
                                          const std::vector<Predecessor>& predecessors);
 
-// Returns true if `successor` may generate an object of `owner`, but needs a request that neither
-// rule has stored. Access must not stay on a guess, so an RBAC object or a clone counts only if a
-// run has put it into TriggerState::likely_wanted_by.
+// Returns true if `successor` might generate `object`, which belongs to `owner`, but cannot be
+// evaluated because neither rule has stored the admission request. For most objects, a name that
+// may fit the successor's name patterns is enough. An RBAC object or a clone grants access, and a
+// guess must not keep it alive. Such an object counts only if a run has listed it for `successor`
+// in TriggerState::likely_wanted_by.
 bool LacksRequestFor(const TriggerRule& successor, const TriggerStates& states, const Owner& owner,
                      const Downstream& object);
 
