@@ -1,3 +1,7 @@
+// Decides which requests are skipped by the rules that autogen derives from a Pod rule for
+// Deployments, Jobs and other Pod controllers, such as an update that only scales down. WhySkipped
+// decides in C++, and SkipConditions writes CEL match conditions for native policies.
+
 #include "autogen/skips.h"
 
 #include <algorithm>
@@ -75,6 +79,8 @@ bool IsOwnedReplicaSet(const GeneratedRule& rule, const match::AdmissionRequest&
           std::ranges::count(kDeploymentControllers, user) != 0);
 }
 
+// Returns true for an update that only scales a workload down, suspends it, changes its finalizers
+// or owners, or edits its metadata while it is being deleted.
 bool WindsDown(const match::AdmissionRequest& request) {
   if (!IsObjectUpdate(request)) return false;
   const doc::Value spec = doc::FieldAt(request.object, {"spec"});
@@ -134,8 +140,9 @@ bool SparesControllers(const doc::Value& policy) {
 }
 
 Effect MutationEffectOf(const Variant& variant) {
-  // Kyverno 1.19 does not mutate Pod templates for such a policy, and switching from Kyverno must
-  // not start a rollout.
+  // Kyverno 1.19 does not mutate Pod templates if the policy also matches
+  // `pods/ephemeralcontainers`. Portcullis then mutates a template only in an update that changes
+  // it anyway, so that switching from Kyverno does not start a rollout.
   if (variant.is_beside_debugging) return Effect::kMutatesChanges;
   // Kyverno rewrites expressions by text replacement, so their spelling decides whether its
   // generated rule works.

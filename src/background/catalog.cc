@@ -1,3 +1,7 @@
+// Reads from the loaded policies what the background controllers need to know: which resources a
+// policy matches, whether it is reported, and how its generate and mutate-existing rules behave. A
+// "trigger" is an object that such a rule matches.
+
 #include "background/catalog.h"
 
 #include <algorithm>
@@ -99,9 +103,10 @@ bool IsConstantSelector(const Value& part) {
   });
 }
 
-// Returns true if the rule's preconditions read more than the trigger. Each context entry counts as
-// a lookup, because Kyverno keeps the context and `images` of the new trigger when it evaluates the
-// old one.
+// Returns true if the rule's preconditions depend on more than the trigger object, such as the
+// clock, a random value or the requesting user. Reading `images` or any context entry counts too:
+// when Kyverno evaluates the old version of an updated trigger, it reuses the values that it
+// computed for the new version.
 bool HasUnsteadyConditions(const Value& rule) {
   base::Arena arena;
   doc::ListBuilder lookups;
@@ -143,7 +148,7 @@ bool IsUnlistedInKyverno(const policy::PolicyKind& kind, const Value& spec) {
          (is_empty("objectSelector") || (!kind.namespaced && is_empty("namespaceSelector")));
 }
 
-// Sets what follows from the `match` and `exclude` of a classic rule.
+// Sets `names_operations` and `tells_apart` from the `match` and `exclude` of a classic rule.
 void ReadFilters(const Value& rule, TriggerRule& out) {
   using policy::kyverno::classic::Filter;
   std::vector<Filter> by_metadata;
@@ -171,7 +176,8 @@ void ReadFilters(const Value& rule, TriggerRule& out) {
   };
 }
 
-// `reads` is what the whole policy reads. A classic rule has reads of its own.
+// Builds the TriggerRule for one generate or mutate-existing rule. `reads` says which inputs the
+// whole policy reads. For a classic rule, the rule's own reads are used instead.
 TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& document,
                           policy::Reads reads) {
   const policy::PolicyKind& kind = *policy::FindPolicyKind(document.StringAt("kind"));
@@ -196,8 +202,8 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
   out.is_unlisted = IsUnlistedInKyverno(kind, MapAt(document, "spec"));
   out.has_target_expression =
       !MapAt(MapAt(document, "spec"), "targetMatchConstraints").StringAt("expression").empty();
-  // Kyverno looks for the downstreams of a NamespacedGeneratingPolicy under a name that their
-  // labels do not have, so it deletes none.
+  // Kyverno looks for the objects that a NamespacedGeneratingPolicy generated under a name that
+  // their labels do not have, so it deletes none.
   const bool finds_none = kind.namespaced && kind.verb == policy::Verb::kGenerate;
   out.orphans = out.orphans || finds_none;
   if (finds_none || !out.on_requests) {
@@ -463,8 +469,10 @@ void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number,
     entry.uid = MetadataField(document, "uid");
   entry.generation = IntegerAt(document, {"metadata", "generation"});
   entry.digest = analysis.digest;
-  // The snapshot's index normally has the policy's own entry. For a policy that checks images
-  // again, the index adds updates of Pods, so the original entry is used instead.
+  // An index entry says which requests or objects a policy matches. A cleanup policy has its entry
+  // in `facts`, and most other policies use the one in the snapshot's index. For a policy with
+  // `rejudges_images`, that index also matches Pod updates that the policy does not ask for, so the
+  // catalog takes the unchanged entry from the policy set.
   std::optional<policy::IndexEntry> own = facts.index;
   if (!own && info.rejudges_images) own = set.index_entry(number);
   const auto family = std::ranges::find(snapshot_->policies->families(), &set,

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_MIGRATE_CONTROLLER_CHANGES_H_
 #define PORTCULLIS_MIGRATE_CONTROLLER_CHANGES_H_
 
-// Finds what the controllers of Portcullis would do first after a cut-over, and which generated
-// objects they would not keep synchronized. The functions block on the API server.
+// Finds what the controllers of Portcullis would do first once they take over from Kyverno's (the
+// cut-over), and which generated objects they would not keep synchronized. The functions block on
+// the API server.
 
 #include <functional>
 #include <string>
@@ -13,7 +14,8 @@
 
 namespace portcullis::migrate {
 
-// Calls `progress` for each trigger, and `unreadable` with the error of each read that fails.
+// Calls `progress` for each trigger, and `unreadable` with each error that is temporary or a
+// missing permission. Other errors of a rule become findings.
 void FindControllerChanges(const Survey& survey, Findings& findings,
                            const std::function<void(const Value&)>& progress,
                            const std::function<void(const base::Error&)>& unreadable);

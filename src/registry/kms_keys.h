@@ -51,8 +51,9 @@ class KmsKeys {
   base::Result<void> Allow(const std::string& address);
   void Observe(Observer observer) { observer_ = std::move(observer); }
 
-  // Returns the cached key or error without blocking. Returns nullopt while the key is being
-  // fetched. The caller should then run the task from Wait, and call Find again.
+  // Returns the cached key or error without blocking. Returns nullopt if the key is being fetched
+  // and there is no recent answer. The caller should then run the task from Wait, and call Find
+  // again.
   std::optional<Answer> Find(std::string_view address);
   // Returns a task that waits until the running fetch of `address` ends. The address must have been
   // allowed. The task sends no request itself.
@@ -67,7 +68,8 @@ class KmsKeys {
     std::optional<cloud::KmsKey> key = {};
     // The key that the last fetch returned, if its state could not be read (see `state_error`).
     std::optional<cloud::KmsKey> unconfirmed = {};
-    // Why the key is unusable, outages aside. Only a successful fetch clears this message.
+    // Why the key is unusable, for a reason other than an outage. Only a successful fetch clears
+    // this message.
     std::string refusal = {};
     std::string outage = {};   // why the last fetch got no answer
     Time fetched = {};         // when the fetch of `key` began

@@ -21,7 +21,7 @@
 
 namespace portcullis::background {
 
-// A write that a plan found. Values are valid during the callback.
+// A write that a dry-run plan has found. Its values are valid only during the callback.
 struct Change {
   enum class Verb : std::uint8_t { kCreate, kUpdate, kDelete };
   Verb verb = Verb::kCreate;
@@ -37,8 +37,8 @@ class OwnWrites {
   void Begin(const std::string& key);
   // `version` is the resourceVersion that was written, or 0.
   void End(const std::string& key, std::int64_t version);
-  // Returns true if this process wrote that version of the object. Returns nullopt if the answer is
-  // unknown until a running write has ended.
+  // Returns true if this process has recently written that version of the object. Returns nullopt
+  // if the answer is unknown until a running write has ended.
   std::optional<bool> Contains(const std::string& key, std::int64_t version) const;
   // Notes that this process deletes the object. Call it before the DELETE request is sent.
   void NoteDeletion(std::string_view uid);

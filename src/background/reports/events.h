@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_BACKGROUND_REPORTS_EVENTS_H_
 #define PORTCULLIS_BACKGROUND_REPORTS_EVENTS_H_
 
-// Writes Kyverno's events. Repeats raise the count of one Event, and both the rate and the queue
-// are limited. Thread of the loop only; destroy it together with the client.
+// Writes Kubernetes Events in Kyverno's format. A repeated event raises the count of one Event, and
+// both the rate and the queue are limited. Use the recorder only on the event loop's thread, and
+// destroy it together with the client.
 
 #include <cstddef>
 #include <cstdint>
@@ -30,7 +31,7 @@ class EventRecorder {
  public:
   explicit EventRecorder(Environment& env);
 
-  // Queues the event, unless events of its type are disabled.
+  // Queues the event, unless events of its type are disabled or the queue is full.
   void Record(Event event);
   // Records the events for the results of a request or a scan.
   void RecordFindings(std::string_view component, const Catalog& catalog, const Subject& object,

@@ -1,3 +1,6 @@
+// Sends and caches the SubjectAccessReviews behind the status conditions of policies, and
+// periodically queues the policies again to notice changes to RBAC.
+
 #include "controllers/status/permission_watch.h"
 
 #include <utility>
@@ -7,8 +10,8 @@
 namespace portcullis::controllers {
 namespace {
 
-// The delays before permissions are checked again, in milliseconds. Polling is needed because no
-// watch reports that a RoleBinding has changed.
+// The delays before permissions are checked again, in milliseconds. Polling is needed because a
+// change to a RoleBinding does not lead to OnInstallationChanged().
 constexpr std::uint64_t kRecheckAfterChangeMilliseconds = 1000;
 constexpr std::uint64_t kRecheckIfUnmetMilliseconds = 30'000;
 constexpr std::uint64_t kRecheckIfMetMilliseconds = 300'000;

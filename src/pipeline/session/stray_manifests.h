@@ -12,9 +12,16 @@
 
 namespace portcullis::pipeline {
 
-// Reports an error for each directory in `after_resources` that has workloads and no policy. Other
-// stray manifests already have a warning each, and this function prints a summary if -q hides these
-// warnings. Call it after Inputs::Build.
+// Reports manifests that were passed as policies by mistake. Call it after Inputs::Build.
+// `after_resources` holds the path arguments that follow -r and its value.
+//
+// The function reports an error for each directory among them that has workloads and no policy. If
+// an earlier one of these arguments has a policy, the function ignores workloads that a policy may
+// look up.
+//
+// If the run has no errors, the function prints one warning that names the remaining arguments with
+// manifests and no policy. With -q, which hides the warnings about single files, this warning also
+// names the files with unused manifests in policy directories.
 void ReportStrayManifests(std::span<const std::string> after_resources, Inputs& inputs,
                           DiagnosticSink& sink);
 

@@ -1,3 +1,7 @@
+// Turns the errors of the API server's own validation into results of a built-in policy, so that
+// output formats, baselines and inline ignores apply to them. It drops errors that may be due to an
+// encrypted value or an unknown Flux variable, and reports kinds that have no schema.
+
 #include "pipeline/session/validation_results.h"
 
 #include <algorithm>
@@ -109,7 +113,7 @@ void WarnOfNodePorts(const input::Document& document, DiagnosticSink& sink) {
 }
 
 // Returns the field's value as reports show it, or an empty string if the field is not set. A long
-// value is omitted rather than truncated, because part of a secret could not be masked.
+// string becomes `"..."` and is not truncated, because part of a secret could not be masked.
 std::string ValueText(const doc::Value& object, std::string_view path) {
   constexpr std::size_t kLongest = 100;
   const auto steps = doc::ParsePath(path);

@@ -1,3 +1,7 @@
+// Collects the settings and Helm values of a release (a Flux or Argo CD object that deploys other
+// objects). If the release cannot be checked, the baseline of accepted findings stores their
+// digest, so that a change is reported again.
+
 #include "project/gitops/release_values.h"
 
 #include <algorithm>
@@ -47,9 +51,9 @@ Value DeployingFields(const Value& value, std::string_view kind, const std::stri
   return members.Build(arena);
 }
 
-// Returns `spec` without the patches to Secrets and without the names in `valuesFrom`. Kustomize
-// may append a digest of a Secret's contents to its name. For a ConfigMap, the contents are hashed
-// instead of the name.
+// Returns `spec` without the texts of patches to Secrets and without the names in `valuesFrom`.
+// Kustomize may append a digest of a Secret's contents to its name. For a ConfigMap, the contents
+// are hashed instead of the name.
 Value WithoutSecretSettings(Value spec, base::Arena& arena) {
   for (const std::string_view key : {"valuesFrom", "patches"}) {
     doc::ListBuilder items;
@@ -74,6 +78,7 @@ std::vector<std::string> TextsWithPositions(std::vector<std::string> texts) {
   return texts;
 }
 
+// Collects the ReleaseValues of one release.
 class ValuesFinder {
  public:
   ValuesFinder(const input::Document& release, GitOpsIndex& index, FluxVariables& variables)

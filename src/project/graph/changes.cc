@@ -1,3 +1,7 @@
+// Collects the patches and other changes of a kustomization as texts. The baseline of accepted
+// findings stores their digest, so that an unchecked kustomization is reported again when they
+// change.
+
 #include "project/graph/changes.h"
 
 #include <algorithm>
@@ -34,6 +38,7 @@ std::string WithoutVersion(std::string_view url) {
   return std::string(url.substr(0, path)) + rest;
 }
 
+// Returns the texts of ChangesIn for one kustomization, without those of its components.
 std::vector<std::string> OwnChangesIn(const Kustomization& kustomization) {
   base::Arena arena;
   doc::Value root = kustomization.root;
@@ -56,8 +61,8 @@ std::vector<std::string> OwnChangesIn(const Kustomization& kustomization) {
   return texts;
 }
 
-// Returns true if the patch may set a Secret's data. A patch without fields may be unreadable, so
-// it counts too.
+// Returns true if the patch may set a Secret's data. Any patch whose target has the kind Secret
+// counts. A patch without fields may be unreadable, so it counts too if it may select a Secret.
 bool MaySetSecretValues(const PatchFields& patch) {
   if (!MaySelectSecrets(patch.target)) return false;
   if (patch.target.StringAt("kind") == "Secret") return true;

@@ -1,3 +1,6 @@
+// Gets a chart ready for `helm template`: pulls remote charts, and adds missing dependencies to a
+// copy.
+
 #include "project/render/charts.h"
 
 #include <algorithm>
@@ -86,8 +89,8 @@ base::Result<std::string> RunHelmPull(const ChartReference& chart, const std::st
   return pulled;
 }
 
-// Returns the dependencies that `charts/` lacks. A version range is replaced by the lock file's
-// version.
+// Returns the dependencies that name a repository and that `charts/` lacks. A version range is
+// replaced by the lock file's version.
 std::vector<Value> MissingDependencies(const std::string& directory, Graph& graph) {
   std::set<std::string, std::less<>> present;
   for (const std::string& entry : VisibleEntriesOf(directory + "/charts")) {
