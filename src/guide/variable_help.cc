@@ -78,7 +78,8 @@ std::string HelpForUndefinedName(std::string_view source, std::string_view name,
   const std::vector<jmespath::syntax::Token> tokens = TokensOfName(source, name, arena);
   const std::vector<std::string_view> fields = FieldsBeforeDefault(source, tokens);
   // Returns `plain`, unless the name is the default of a field that may be `false`.
-  const auto help = [&](const std::string& meant, const std::string& cause, std::string plain) {
+  const auto help = [&](const std::string& meant, const std::string& cause,
+                        const std::string& plain) {
     const std::string advice = AdviceToKeepFalse(fields, meant, variables);
     return advice.empty() ? plain : cause + "`||` also replaces `false`: " + advice;
   };
