@@ -1,1 +1,1 @@
-pc_library(guide DEPS pc_cel pc_jmespath)
+pc_library(guide DEPS pc_cel pc_jmespath pc_model)

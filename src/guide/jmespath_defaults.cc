@@ -12,6 +12,7 @@
 #include "go/text.h"
 #include "jmespath/jmespath.h"
 #include "jmespath/syntax.h"
+#include "model/field_names.h"
 
 namespace portcullis::guide {
 namespace {
@@ -67,7 +68,7 @@ KnownVariables VariablesAt(const doc::Value& policy, doc::PathView path, const M
     const doc::Value scope = doc::ValueAt(policy, path.first(depth));
     if (!scope.is_map()) continue;
     AddConfigMapVariables(scope, variables);
-    const bool is_loop = depth >= 2 && path[depth - 2].key == "foreach";
+    const bool is_loop = depth >= 2 && path[depth - 2].key == model::field::kForeach;
     if (is_loop && path[depth].key != "list")
       variables["element"] = ValueOfJmespath(scope.StringAt("list"), variables).Item();
   }
