@@ -183,10 +183,11 @@ void Runtime::Discover() {
 }
 
 void Runtime::DiscoverSoon() {
-  constexpr std::uint64_t kShortestPeriod = 1000;
+  constexpr std::uint64_t kShortestPeriodMilliseconds = 1000;
   if (parts_->discoveries != 0) return;
   const std::uint64_t age = uv_now(env_.loop()) - parts_->last_discovery;
-  parts_->discovery.StartWithin(kShortestPeriod - std::min(age, kShortestPeriod));
+  parts_->discovery.StartWithin(kShortestPeriodMilliseconds -
+                                std::min(age, kShortestPeriodMilliseconds));
 }
 
 void Runtime::OnLoaded() {

@@ -32,19 +32,20 @@ void Switches::Read() {
 }
 
 void Switches::OnAnswer(const kube::ApiAnswer& answer) {
-  constexpr std::uint64_t kPeriod = 2000;
+  constexpr std::uint64_t kPeriodMilliseconds = 2000;
   call_ = 0;
-  timer_.Start(std::max(kPeriod, answer.retry_after));
+  timer_.Start(std::max(kPeriodMilliseconds, answer.retry_after));
   env_.complaints.Tell("get " + path_, answer.is_absent() ? "" : answer.problem);
   // Neither an error nor the deletion of the Lease ends a pause.
   if (!answer.ok() && (is_known_ || !(answer.is_absent() || answer.status == 403))) return;
   // A 403 response is believed only after several tries: an API server that is starting refuses
   // everybody for a moment, and the Lease may ask for a pause.
   constexpr unsigned kRefusalsOfPermission = 5;
-  if (answer.status == 403 && ++refusals_ < kRefusalsOfPermission) return timer_.Start(kPeriod / 4);
+  if (answer.status == 403 && ++refusals_ < kRefusalsOfPermission)
+    return timer_.Start(kPeriodMilliseconds / 4);
   const std::optional<bool> waits =
       env_.waits_for_kyverno == nullptr ? false : env_.waits_for_kyverno->load();
-  if (!waits.has_value()) return timer_.Start(kPeriod / 4);
+  if (!waits.has_value()) return timer_.Start(kPeriodMilliseconds / 4);
   const bool was_known = std::exchange(is_known_, true);
   if (answer.ok()) lease_.See(answer.object, 0);
   const bool pauses = lease_.is_paused() || env_.tuning.paused || *waits;

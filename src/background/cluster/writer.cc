@@ -29,7 +29,7 @@ base::Result<void> CheckWrite(const Writer& writer, const ObjectRef& ref) {
 }
 
 // This timeout, in milliseconds, is longer than the API server's own.
-constexpr std::uint64_t kWriteTimeout = 40'000;
+constexpr std::uint64_t kWriteTimeoutMilliseconds = 40'000;
 
 // Sends a create or an update, and returns the stored object. In a dry-run plan, it only reports
 // the change.
@@ -59,7 +59,7 @@ base::Result<Value> Store(const Writer& writer, const Change& change, const Writ
                                           : options.is_merge_patch ? "application/merge-patch+json"
                                                                    : "application/json",
                           .body = json::ToString(change.after),
-                          .silence = kWriteTimeout,
+                          .silence = kWriteTimeoutMilliseconds,
                           .is_bulk = options.is_bulk},
                          arena, writer.may_write);
   const std::int64_t version = CreationOf(answer.object).version;
@@ -165,9 +165,11 @@ base::Result<void> Writer::Delete(const ObjectRef& ref, const Value& live,
   // A rule's DELETE is not repeated, because its preconditions do not cover the reason for the
   // deletion. The rule runs again instead.
   const auto may_repeat = [this] { return own == nullptr && (!may_write || may_write()); };
-  const kube::ApiAnswer answer = client.Call(
-      {.target = ref.Path(), .method = "DELETE", .body = body, .silence = kWriteTimeout}, arena,
-      may_repeat);
+  const kube::ApiAnswer answer = client.Call({.target = ref.Path(),
+                                              .method = "DELETE",
+                                              .body = body,
+                                              .silence = kWriteTimeoutMilliseconds},
+                                             arena, may_repeat);
   if (!answer.ok() && !IsMissing(answer)) return ErrorOf("delete " + ref.Describe(), answer);
   if (writes != nullptr) ++*writes;
   if (log != nullptr && answer.ok()) {

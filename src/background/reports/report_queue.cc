@@ -107,7 +107,7 @@ void ReportQueue::Forget(const ObjectRef& object, const std::string& uid) {
 
 ReportQueue::Outcome ReportQueue::Write(const Item& item, const Listed& listed, ReportSync& sync,
                                         ClusterClient& client, ReportSync::Hints hints) {
-  constexpr std::int64_t kLongestAdmission = 10;
+  constexpr std::int64_t kLongestAdmissionSeconds = 10;
   base::Arena arena;
   const base::Result<doc::Value> object = listed.page != nullptr && item.observations.empty()
                                               ? listed.object
@@ -120,7 +120,7 @@ ReportQueue::Outcome ReportQueue::Write(const Item& item, const Listed& listed, 
   for (const Observation& one : item.observations) {
     if (one.IsAbout(*object)) {
       confirmed.push_back(one);
-    } else if (NowSeconds() - one.time < kLongestAdmission &&
+    } else if (NowSeconds() - one.time < kLongestAdmissionSeconds &&
                (object->is_null() || CreationOf(*object).version == one.replaces_version)) {
       out.unwritten.push_back(one);
     }

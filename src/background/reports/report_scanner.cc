@@ -15,9 +15,9 @@ namespace {
 
 // These times are in milliseconds. A scan is delayed so that the replica that admitted an object
 // can write its own results to the report first.
-constexpr std::uint64_t kScanDelay = 750;
-constexpr std::uint64_t kPolicyQuiet = 1000;
-constexpr std::uint64_t kLongestUnsettled = 10'000;
+constexpr std::uint64_t kScanDelayMilliseconds = 750;
+constexpr std::uint64_t kPolicyQuietMilliseconds = 1000;
+constexpr std::uint64_t kLongestUnsettledMilliseconds = 10'000;
 
 // Returns the scopes (a namespace, or "" for the cluster) whose hashes differ.
 std::set<std::string> ChangedScopes(const std::map<std::string, std::uint64_t>& before,
@@ -117,7 +117,7 @@ void ReportScanner::WatchReports() {
       const ObjectRef object{report.resource, key.first, report.name};
       if (!queue_.Expects(key.second, after != nullptr ? after->digest : 0) &&
           (after != nullptr || !IsKnownToBeGone(object)))
-        queue_.Scan(object, key.second, 4 * kScanDelay);
+        queue_.Scan(object, key.second, 4 * kScanDelayMilliseconds);
     });
   }
   env_.complaints.Tell("reports",
@@ -138,7 +138,8 @@ void ReportScanner::Update() {
   WatchReports();
   const std::uint64_t now = uv_now(env_.loop());
   if (std::exchange(is_settled_, false)) unsettled_since_ = now;
-  if (now - unsettled_since_ < kLongestUnsettled) settle_.Start(kPolicyQuiet);
+  if (now - unsettled_since_ < kLongestUnsettledMilliseconds)
+    settle_.Start(kPolicyQuietMilliseconds);
 }
 
 std::size_t ReportScanner::problems() const {
@@ -161,7 +162,7 @@ void ReportScanner::Resync() {
 void ReportScanner::Settle() {
   if (!native_.is_ready() ||
       !std::ranges::all_of(reports_, [](const auto& one) { return one && one->is_synced(); }))
-    return settle_.Start(kPolicyQuiet / 4);
+    return settle_.Start(kPolicyQuietMilliseconds / 4);
   std::map<std::string, ResourcePtr> wanted;
   std::map<std::string, Digests> digests;  // by resource
   std::uint64_t common = 0;
@@ -275,7 +276,7 @@ void ReportScanner::Watch(const ResourcePtr& resource, Watched& watched) {
         if (!watched.objects->is_synced() ||
             (before != nullptr && before->uid == after->uid && before->content == after->content))
           return;
-        queue_.Scan({watched.resource, key.first, key.second}, after->uid, kScanDelay);
+        queue_.Scan({watched.resource, key.first, key.second}, after->uid, kScanDelayMilliseconds);
       });
 }
 

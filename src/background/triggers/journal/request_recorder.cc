@@ -17,7 +17,7 @@ namespace {
 
 // The limits are in bytes, and the delay between retries is in milliseconds.
 constexpr std::size_t kMaxBacklogBytes = std::size_t{4} << 20;
-constexpr std::uint64_t kBacklogRetry = 500;
+constexpr std::uint64_t kBacklogRetryMilliseconds = 500;
 constexpr std::size_t kOptionalBytes = kJournalShardBytes / 2;
 
 }  // namespace
@@ -107,7 +107,7 @@ bool RequestRecorder::Hold(JournalEntry entry) {
   }
   backlog.bytes += entry.packed.size();
   backlog.entries.push_back(std::move(entry));
-  retry_.StartWithin(kBacklogRetry);
+  retry_.StartWithin(kBacklogRetryMilliseconds);
   return true;
 }
 
@@ -147,7 +147,7 @@ void RequestRecorder::OnRetried(Backlog& backlog, const std::string& key, bool i
     std::rotate(entry, entry + 1, backlog.entries.end());
   }
   if (--backlog.writing != 0) return;
-  is_stored ? Retry(backlog) : retry_.StartWithin(kBacklogRetry);
+  is_stored ? Retry(backlog) : retry_.StartWithin(kBacklogRetryMilliseconds);
 }
 
 }  // namespace portcullis::background

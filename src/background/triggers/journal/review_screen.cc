@@ -14,10 +14,10 @@ namespace portcullis::background {
 namespace {
 
 constexpr std::size_t kMaxReadsOfResource = 32;
-constexpr std::uint64_t kReadRetryPause = 250;  // milliseconds
+constexpr std::uint64_t kReadRetryPauseMilliseconds = 250;
 // A read is repeated after this time without an answer. When a control plane node vanishes, calls
 // on the idle connections to it never get one.
-constexpr std::uint64_t kLongestSilence = 2000;  // milliseconds
+constexpr std::uint64_t kLongestSilenceMilliseconds = 2000;
 
 // Returns whether one of the rules spells out the request's version, as opposed to a wildcard. Only
 // then does the API server convert an object to a version that it does not serve.
@@ -107,11 +107,12 @@ void ReviewScreen::Identify(Place one) {
                            !NamesVersionOf(request, one->review->rules);
   // If the request's version is not served, the CRD may have just begun to serve it. So discovery
   // is repeated until shortly before the review's deadline.
-  const bool is_last_attempt = uv_now(env_.loop()) + 2 * kReadRetryPause >= one->give_up_at;
+  const bool is_last_attempt =
+      uv_now(env_.loop()) + 2 * kReadRetryPauseMilliseconds >= one->give_up_at;
   if (resource == nullptr || (is_unserved && !is_last_attempt)) {
     // An API server that has just started lacks its CRDs in discovery.
     one->problem = "the API server does not serve its resource";
-    one->retry_at = uv_now(env_.loop()) + kReadRetryPause;
+    one->retry_at = uv_now(env_.loop()) + kReadRetryPauseMilliseconds;
     return callbacks_.discover();
   }
   const std::string_view why = is_unserved ? "its version is not served, and no rule names it"
@@ -135,7 +136,7 @@ void ReviewScreen::Read(Place one) {
   if (repeats && reads == kMaxReadsOfResource) EndCall(*one, one->call);
   if (reads == kMaxReadsOfResource) return;
   ++reads;
-  one->retry_at = uv_now(env_.loop()) + kLongestSilence;
+  one->retry_at = uv_now(env_.loop()) + kLongestSilenceMilliseconds;
   const bool needs_content = one->review->request.operation != match::Operation::kCreate;
   kube::ApiClient::CallId& call = repeats ? one->repeated_call : one->call;
   call = env_.client.api().Send({.target = one->object.Path(),
@@ -155,7 +156,7 @@ void ReviewScreen::OnRead(Place one, kube::ApiClient::CallId& call, const kube::
   // error. Namespaces are the exception, because every installation may read them.
   if (answer.status == 403 && resource->name() != "namespaces") return Record(*Take(one));
   one->problem = ErrorOf("read " + one->object.Describe(), answer).message;
-  one->retry_at = uv_now(env_.loop()) + std::max(kReadRetryPause, answer.retry_after);
+  one->retry_at = uv_now(env_.loop()) + std::max(kReadRetryPauseMilliseconds, answer.retry_after);
   if (!answer.is_absent()) return;
   // The resource's API version may no longer be served, so look the resource up again.
   EndCalls(*one);

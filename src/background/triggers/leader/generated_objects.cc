@@ -513,7 +513,7 @@ void GeneratedObjects::NotifyUnlessOwn(const ObjectRef& ref, const Seen& seen) {
 }
 
 void GeneratedObjects::Retain(const std::function<bool(const Owner&)>& keep) {
-  constexpr unsigned kLongestExpected = 10;
+  constexpr unsigned kLongestExpectedMinutes = 10;
   constexpr unsigned kListedWithin = 2;
   std::set<Owner> unseen;
   for (auto& [owner, state] : states_.all()) {
@@ -522,7 +522,7 @@ void GeneratedObjects::Retain(const std::function<bool(const Owner&)>& keep) {
         unseen.insert(owner);
     }
     std::erase_if(state.objects, [](const Downstream& object) {
-      return object.minutes_expected.value_or(0) > kLongestExpected;
+      return object.minutes_expected.value_or(0) > kLongestExpectedMinutes;
     });
     if (!state.contested.empty() && !keep(owner)) Withdraw(owner);
     if (!state.stale_clones.empty() && !keep(owner)) state.stale_clones.clear();

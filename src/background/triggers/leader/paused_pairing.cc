@@ -11,7 +11,7 @@
 namespace portcullis::background {
 namespace {
 
-constexpr std::uint64_t kPairingPeriod = 500;
+constexpr std::uint64_t kPairingPeriodMilliseconds = 500;
 constexpr std::size_t kPairingBatch = 100;
 
 }  // namespace
@@ -23,7 +23,7 @@ PausedPairing::PausedPairing(Environment& env, const TriggerWatches& triggers,
       generated_(generated),
       timer_(env.loop(), [this] { Check(); }),
       jobs_(env) {
-  timer_.Start(kPairingPeriod);
+  timer_.Start(kPairingPeriodMilliseconds);
 }
 
 std::vector<PausedPairing::Candidate> PausedPairing::Candidates() {
@@ -44,7 +44,7 @@ std::vector<PausedPairing::Candidate> PausedPairing::Candidates() {
 void PausedPairing::Check() {
   if (!env_.paused) checked_.clear();
   std::vector<Candidate> candidates = env_.paused ? Candidates() : std::vector<Candidate>();
-  if (candidates.empty()) return timer_.Start(kPairingPeriod);
+  if (candidates.empty()) return timer_.Start(kPairingPeriodMilliseconds);
   jobs_.Run(
       [all = std::move(candidates)](Environment& env) mutable {
         // The trigger is read from the API server, because the watch of triggers may lag.

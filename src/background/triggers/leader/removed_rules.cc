@@ -17,7 +17,7 @@
 namespace portcullis::background {
 namespace {
 
-constexpr std::uint64_t kSlowRemovalRetry = 60'000;
+constexpr std::uint64_t kSlowRemovalRetryMilliseconds = 60'000;
 
 // Adds a removed rule's object to `portcullis triggers list`, with the reason why it stays.
 void ListLeftover(const std::string& id, const RuleRecord& record, const Downstream& object,
@@ -222,7 +222,7 @@ void RemovedRules::Confirm(const std::string& id, const RuleRecord& record, cons
         if (!last.ok()) {
           const bool is_lasting = NoteFailure(id, last.error());
           if (!is_lasting || last.error().code == base::ErrorCode::kForbidden)
-            return done({true, is_lasting ? kSlowRemovalRetry : 0});
+            return done({true, is_lasting ? kSlowRemovalRetryMilliseconds : 0});
           // The rule's last version is unknown, so its objects are kept. They are listed for the
           // user if the rule has ever synchronized, because its last version may have done so too.
           removed.lists_objects = std::exchange(removed.deletes, false) || removed.has_deleted ||
@@ -385,7 +385,7 @@ void RemovedRules::Delete(const std::string& id, const RuleRecord& record, const
         if (!deleted.ok()) {
           const bool is_lasting = NoteFailure(id, deleted.error());
           if (!is_lasting || deleted.error().code != base::ErrorCode::kNotFound)
-            return done({true, is_lasting ? kSlowRemovalRetry : 0});
+            return done({true, is_lasting ? kSlowRemovalRetryMilliseconds : 0});
           env_.Fail(Controller::kGenerate,
                     "the downstreams of the removed rule " + id + " are kept", deleted.error());
         }

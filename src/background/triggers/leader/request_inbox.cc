@@ -184,9 +184,9 @@ void RequestInbox::OnChanged(const ObjectRef& object) {
 }
 
 bool RequestInbox::IsCatchingUp() const {
-  constexpr std::uint64_t kLongestCatchUp = 30'000;
+  constexpr std::uint64_t kLongestCatchUpMilliseconds = 30'000;
   const auto is_known = [this](std::size_t shard) { return guard_.HasRead(shard); };
-  return uv_now(env_.loop()) - began_ < kLongestCatchUp &&
+  return uv_now(env_.loop()) - began_ < kLongestCatchUpMilliseconds &&
          (!found_at_start_.empty() || !std::ranges::all_of(kRequestShards, is_known));
 }
 

@@ -18,9 +18,9 @@ namespace portcullis::background {
 namespace {
 
 // These three periods are in milliseconds.
-constexpr std::uint64_t kSavePeriod = 15'000;
-constexpr std::uint64_t kPublishPeriod = 2000;
-constexpr std::uint64_t kTidyPeriod = 60'000;
+constexpr std::uint64_t kSavePeriodMilliseconds = 15'000;
+constexpr std::uint64_t kPublishPeriodMilliseconds = 2000;
+constexpr std::uint64_t kTidyPeriodMilliseconds = 60'000;
 
 // Returns the value for RuleRecord::is_recorded: true if the rule depends on admission requests
 // that the webhook records, because a watch does not show enough.
@@ -105,7 +105,7 @@ void TriggerController::Load() {
     Update();
     Save();
     Tidy();
-    publish_.Start(kPublishPeriod);
+    publish_.Start(kPublishPeriodMilliseconds);
   });
 }
 
@@ -443,14 +443,14 @@ Checkpoint TriggerController::StorableCheckpoint() const {
 }
 
 void TriggerController::Save() {
-  save_.Start(is_saving_ ? 100 : kSavePeriod);
+  save_.Start(is_saving_ ? 100 : kSavePeriodMilliseconds);
   if (is_saving_ || !env_.leads()) return;
   NoteProgress();
   if (generated_.TakePairingChange()) {
     for (auto& [id, record] : checkpoint_.rules) generated_.NotePairing(id, record);
   }
   const Checkpoint sent = StorableCheckpoint();
-  if (sent != checkpoint_) save_.StartWithin(kPublishPeriod);
+  if (sent != checkpoint_) save_.StartWithin(kPublishPeriodMilliseconds);
   if (sent == saved_) return;
   is_saving_ = true;
   journal_.Set(kCheckpointShard, kCheckpointKey, PackEntry(sent.ToJson()),
@@ -462,7 +462,7 @@ void TriggerController::Save() {
 }
 
 void TriggerController::Publish() {
-  publish_.Start(kPublishPeriod);
+  publish_.Start(kPublishPeriodMilliseconds);
   const auto is_starting = [](const auto& item) {
     return !item.second->is_compared || !item.second->has_ended_first_pass;
   };
@@ -513,12 +513,13 @@ void TriggerController::Publish() {
       ListFailureOfRule(id, "its objects are not kept in sync: " + problem, backlog);
   }
   unattended_->List(followed, backlog);
-  publisher_->Publish(backlog, queued() == 0 || uv_now(env_.loop()) - began_ > kTidyPeriod);
+  publisher_->Publish(backlog,
+                      queued() == 0 || uv_now(env_.loop()) - began_ > kTidyPeriodMilliseconds);
   env_.journal_usage = std::max(kept_->usage(), inbox_ ? inbox_->usage() : 0);
 }
 
 void TriggerController::Tidy() {
-  tidy_.Start(kTidyPeriod);
+  tidy_.Start(kTidyPeriodMilliseconds);
   const auto may_exist = [this](const Owner& owner) {
     const auto state = rules_.find(owner.rule);
     return state == rules_.end() ||

@@ -229,8 +229,9 @@ void TriggerController::NoteRecentTriggers(const std::set<std::string>& paths) {
 }
 
 bool TriggerController::WouldMissDeletions() const {
-  constexpr std::uint64_t kLongestStart = 30'000;
-  if (!prediction().NeedsEvidence() || uv_now(env_.loop()) - began_ > kLongestStart) return false;
+  constexpr std::uint64_t kLongestStartMilliseconds = 30'000;
+  if (!prediction().NeedsEvidence() || uv_now(env_.loop()) - began_ > kLongestStartMilliseconds)
+    return false;
   return !queue_ || std::ranges::any_of(rules_, [](const auto& item) {
     return item.second->rule->synchronizes &&
            item.second->followed.size() != item.second->resources.size();

@@ -20,11 +20,11 @@ namespace {
 // A trigger is *lost* if the labels of generated objects name it, but no watch shows it. Its work
 // waits this many milliseconds, because a recreated trigger has another UID, and needs the time to
 // take those objects over.
-constexpr std::uint64_t kLostTriggerDelay = 2000;
+constexpr std::uint64_t kLostTriggerDelayMilliseconds = 2000;
 // A trigger is throttled once more than this many runs have written for it since the last Tidy(),
 // because another controller may keep changing a generated object, or rules may trigger each other.
 constexpr unsigned kWritesBeforeThrottling = 20;
-constexpr std::uint64_t kThrottle = 3000;
+constexpr std::uint64_t kThrottleMilliseconds = 3000;
 // A rule with more errors than this in a minute gets few or no quick retries, because they would
 // hold up other rules.
 constexpr unsigned kErrorsBeforeCrowding = 600;
@@ -33,7 +33,7 @@ constexpr std::size_t kMaxUnkeptBytes = std::size_t{8} << 20;
 // If a trigger's kind is not served, its work is dropped once this many milliseconds have passed
 // since its first failure, unless it has a recorded request or generated objects. The work is not
 // dropped at once, because discovery lacks CRDs while an API server starts.
-constexpr std::uint64_t kLongestUnserved = 600'000;
+constexpr std::uint64_t kLongestUnservedMilliseconds = 600'000;
 
 // Returns the text by which log messages name the rule's policy and the trigger.
 std::string SubjectOf(const std::string& rule, const ObjectRef& trigger, const std::string& uid) {
@@ -92,8 +92,8 @@ void TriggerQueue::Add(const std::string& uid, const ObjectRef& trigger, Item it
 void TriggerQueue::Schedule(const std::string& uid, const Work& work) {
   const auto writes = writes_.find(uid);
   const bool is_throttled = writes != writes_.end() && writes->second > kWritesBeforeThrottling;
-  if (work.trigger.resource == nullptr) return queue_.Hurry(uid, kLostTriggerDelay);
-  if (is_throttled) return queue_.Hurry(uid, kThrottle);
+  if (work.trigger.resource == nullptr) return queue_.Hurry(uid, kLostTriggerDelayMilliseconds);
+  if (is_throttled) return queue_.Hurry(uid, kThrottleMilliseconds);
   queue_.Prefer(uid, UrgencyOf(work));
 }
 
@@ -147,7 +147,7 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
   const Trigger* known = parts_.triggers.Find(uid, &work.trigger);
   // The work for a lost trigger waits after a recent failure, because the failed trigger may be
   // about to take its objects over.
-  if (work.trigger.resource == nullptr && now < last_failure_ + 2 * kLostTriggerDelay)
+  if (work.trigger.resource == nullptr && now < last_failure_ + 2 * kLostTriggerDelayMilliseconds)
     return done({true});
   const Turn turn = TakeTurn(uid, work);
   if (turn == Turn::kNone) return;
@@ -173,9 +173,9 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
       continue;
     }
     const ActiveRule& active = *item.rule;
-    const bool went_with_its_kind = is_unserved && item.request.empty() &&
-                                    parts_.states.Of({active.id, uid}).objects.empty() &&
-                                    now - item.failures.since.value_or(now) > kLongestUnserved;
+    const bool went_with_its_kind =
+        is_unserved && item.request.empty() && parts_.states.Of({active.id, uid}).objects.empty() &&
+        now - item.failures.since.value_or(now) > kLongestUnservedMilliseconds;
     if (active.rule == nullptr || went_with_its_kind ||
         (active.is_sweep_done && item.causes == kExisting)) {
       if (active.rule == nullptr && (item.failures.since || !item.request.empty()))
@@ -270,12 +270,12 @@ void TriggerQueue::OnRunEnded(const TriggerJob& run, const controllers::WorkQueu
   const bool is_throttled = !work.waiting.empty() && writes_[run.uid] > kWritesBeforeThrottling;
   if (!work.waiting.empty()) queue_.Add(run.uid);
   // Work that only waits for other jobs gets this long delay, which ResumeDeletions ends early.
-  constexpr std::uint64_t kWhileJobsAreAwaited = 60'000;
+  constexpr std::uint64_t kWhileJobsAreAwaitedMilliseconds = 60'000;
   const auto only_awaits_jobs = [](const Item& item) {
     return item.awaits_jobs && item.serial == 0;
   };
-  std::uint64_t delay = is_throttled ? kThrottle : 0;
-  if (std::ranges::all_of(work.waiting, only_awaits_jobs)) delay = kWhileJobsAreAwaited;
+  std::uint64_t delay = is_throttled ? kThrottleMilliseconds : 0;
+  if (std::ranges::all_of(work.waiting, only_awaits_jobs)) delay = kWhileJobsAreAwaitedMilliseconds;
   done({retries || is_throttled, delay, UrgencyOf(work)});
   if (work.waiting.empty() && work.failed.empty()) work_.erase(run.uid);
 }

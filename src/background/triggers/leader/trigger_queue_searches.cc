@@ -133,7 +133,7 @@ void TriggerQueue::Advance(const std::shared_ptr<const ActiveRule>& rule, Trigge
 }
 
 void TriggerQueue::AdvanceSearches() {
-  constexpr std::uint64_t kPeriod = 50;
+  constexpr std::uint64_t kPeriodMilliseconds = 50;
   bool has_ended = false;
   bool has_ended_older = false;
   std::erase_if(searching_, [&](const auto& entry) {
@@ -147,7 +147,7 @@ void TriggerQueue::AdvanceSearches() {
     has_ended = has_ended || (was_running && !rule->heir_search.is_running);
     return rule->heir_search.queued.empty() && rule->takeover_search.queued.empty();
   });
-  if (!searching_.empty()) searches_.StartWithin(kPeriod);
+  if (!searching_.empty()) searches_.StartWithin(kPeriodMilliseconds);
   if (!has_ended && !has_ended_older) return;
   for (auto& [uid, work] : work_) {
     for (Item& item : work.waiting) {

@@ -21,8 +21,8 @@ namespace {
 using doc::Value;
 using match::Operation;
 
-constexpr std::uint64_t kUpdateRequestsPeriod = 30'000;
-constexpr std::uint64_t kUpdateRequestsRetry = 1000;
+constexpr std::uint64_t kUpdateRequestsPeriodMilliseconds = 30'000;
+constexpr std::uint64_t kUpdateRequestsRetryMilliseconds = 1000;
 
 using DatedNames = std::vector<std::pair<Moment, std::string>>;
 
@@ -159,7 +159,7 @@ ObjectRef UpdateRequests::RefOf(const std::string& name) const {
 }
 
 void UpdateRequests::List() {
-  list_.Start(kUpdateRequestsPeriod);
+  list_.Start(kUpdateRequestsPeriodMilliseconds);
   const ResourcePtr served = env_.client.resources()->Find("kyverno.io", {}, "updaterequests");
   if (served == nullptr) return env_.complaints.Tell("list UpdateRequests", "");
   if (env_.paused || std::exchange(is_listing_, true)) return;
@@ -206,7 +206,7 @@ base::Result<UpdateRequests::Reading> UpdateRequests::Read(Environment& env, con
 
 void UpdateRequests::ReadNext() {
   if (waiting_.empty() || is_reading_) return;
-  if (env_.paused || !has_room_()) return read_.Start(kUpdateRequestsRetry);
+  if (env_.paused || !has_room_()) return read_.Start(kUpdateRequestsRetryMilliseconds);
   is_reading_ = true;
   jobs_.Run([view = env_.view,
              ref = RefOf(waiting_.front())](Environment& env) { return Read(env, *view, ref); },
@@ -214,7 +214,7 @@ void UpdateRequests::ReadNext() {
               is_reading_ = false;
               // Later UpdateRequests wait for this one, because they may be about the same trigger.
               if (!reading.ok() && IsTransient(reading.error()))
-                return read_.Start(kUpdateRequestsRetry);
+                return read_.Start(kUpdateRequestsRetryMilliseconds);
               const std::string name = std::move(waiting_.front());
               waiting_.pop_front();
               OnRead(name, reading);

@@ -14,8 +14,8 @@ std::uint64_t GraceLeft(std::uint64_t since, std::uint64_t grace, std::uint64_t 
 }
 
 bool IsOverdue(std::uint64_t since, std::uint64_t grace, std::uint64_t now) {
-  constexpr std::uint64_t kLongestWait = 60'000;
-  return GraceLeft(since, grace + kLongestWait, now) == 0;
+  constexpr std::uint64_t kLongestWaitMilliseconds = 60'000;
+  return GraceLeft(since, grace + kLongestWaitMilliseconds, now) == 0;
 }
 
 bool Pairing::Covers(const std::string& uid, std::int64_t created) const {
@@ -46,9 +46,9 @@ std::optional<std::uint64_t> Failures::Add(base::ErrorCode error, bool is_crowde
                                            std::uint64_t now) {
   constexpr unsigned kRoutineOutages = 3;
   constexpr unsigned kQuickOutages = 20;
-  constexpr std::uint64_t kShortestDelay = 10'000;
-  constexpr std::uint64_t kLongestOutageDelay = 30'000;
-  constexpr std::uint64_t kLongestDelay = 900'000;
+  constexpr std::uint64_t kShortestDelayMilliseconds = 10'000;
+  constexpr std::uint64_t kLongestOutageDelayMilliseconds = 30'000;
+  constexpr std::uint64_t kLongestDelayMilliseconds = 900'000;
   if (!since) since = now;
   const bool is_transient = error == base::ErrorCode::kIo;
   if (is_transient) {
@@ -63,8 +63,8 @@ std::optional<std::uint64_t> Failures::Add(base::ErrorCode error, bool is_crowde
     outages = 0;
   }
   quick_retries_exhausted = true;
-  return std::clamp(now - *since, kShortestDelay,
-                    is_transient ? kLongestOutageDelay : kLongestDelay);
+  return std::clamp(now - *since, kShortestDelayMilliseconds,
+                    is_transient ? kLongestOutageDelayMilliseconds : kLongestDelayMilliseconds);
 }
 
 std::string_view WhyRetriesEnd(Presence presence, base::ErrorCode error,
@@ -78,15 +78,16 @@ std::string_view WhyRetriesEnd(Presence presence, base::ErrorCode error,
 }
 
 bool MayBeUnderWay(std::int64_t recorded_seconds, std::int64_t now_seconds) {
-  constexpr std::int64_t kLongestRequest = 40;  // the API server gives up after 34 seconds
-  return now_seconds - recorded_seconds < kLongestRequest;
+  constexpr std::int64_t kLongestRequestSeconds = 40;  // the API server gives up after 34 seconds
+  return now_seconds - recorded_seconds < kLongestRequestSeconds;
 }
 
 Disposal DisposalOf(std::optional<Fate> fate, std::int64_t recorded_seconds,
                     std::int64_t now_seconds) {
-  constexpr std::int64_t kLongestUnreadable = 600;
+  constexpr std::int64_t kLongestUnreadableSeconds = 600;
   if (!fate)
-    return now_seconds - recorded_seconds < kLongestUnreadable ? Disposal::kWait : Disposal::kLose;
+    return now_seconds - recorded_seconds < kLongestUnreadableSeconds ? Disposal::kWait
+                                                                      : Disposal::kLose;
   if (*fate == Fate::kStored) return Disposal::kHandle;
   return *fate == Fate::kUndecided && MayBeUnderWay(recorded_seconds, now_seconds)
              ? Disposal::kWait
