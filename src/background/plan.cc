@@ -64,19 +64,17 @@ class Planner {
   Planner(ClusterClient& client, const PolicyView& view, const PlanSink& sink)
       : client_(client), view_(view), sink_(sink), served_(client.resources()) {}
 
-  // Lists the generated objects ("downstreams") by their labels. Unless `is_required` is set, a
-  // resource that cannot be listed is not reported as a problem.
-  void FindDownstreams(bool is_required) {
+  // Lists the generated objects ("downstreams") by their labels. `report` receives the error of
+  // each resource that cannot be listed.
+  void FindDownstreams(const PlanSink::ErrorHandler& report) {
     cause_ = "generated objects";
-    reports_problems_ = is_required;
-    ListLabelled(kPolicyNameLabel, [&](const ResourcePtr& resource, const Value& object) {
+    ListLabelled(kPolicyNameLabel, report, [&](const ResourcePtr& resource, const Value& object) {
       downstreams_[Owner::Of(object, *view_.catalog)].push_back(
           {.ref = ObjectRef::Of(resource, object),
            .uid = std::string(MetadataField(object, "uid")),
            .is_clone = !GenerateLabel(object, "source-uid").empty(),
            .is_copy = !CountsAsOriginal(*resource, object)});
     });
-    reports_problems_ = true;
   }
 
   // Reports the objects that look like copies, and whose rule no longer exists.
@@ -92,8 +90,7 @@ class Planner {
       for (const Downstream& object : objects) {
         if (known->second && object.is_copy)
           unclaimed_[object.uid] = {PolicyKey::OfRule(owner.rule).Describe(), object.ref,
-                                    "its rule was removed, but it is kept, because " +
-                                        std::string(Explain(Reason::kIsCopy))};
+                                    DetailOfLeftover(object)};
       }
     }
   }
@@ -118,9 +115,13 @@ class Planner {
     if (!rule.policy->uid.empty()) record.api_version = rule.policy->api_version;
     const base::Result<Moment> since = WrittenAt(client_, rule.id, record);
     if (!since.ok()) return sink_.problem(cause_, since.error());
+    // Returns false if some triggers cannot be listed.
     const auto list = [&](bool metadata_only, const Visitor& visit) {
+      const ListOptions options{.ns = rule.policy->info->ns, .metadata_only = metadata_only};
+      bool is_complete = true;
       for (const ResourcePtr& resource : served_->Matching(rule.resources))
-        List(resource, {.ns = rule.policy->info->ns, .metadata_only = metadata_only}, visit);
+        is_complete = List(resource, options, sink_.problem, visit) && is_complete;
+      return is_complete;
     };
     // `lost` gets the UIDs of the triggers that are gone. The plan never deletes their generated
     // objects, but other triggers may take those over.
@@ -128,12 +129,11 @@ class Planner {
     for (const auto& [owner, objects] : downstreams_) {
       if (owner.rule == rule.id && rule.synchronizes) lost->insert(owner.trigger_uid);
     }
-    const std::size_t problems = failed_lists_;
-    if (!lost->empty())
-      list(true, [&](const ResourcePtr&, const Value& object) {
-        lost->erase(std::string(MetadataField(object, "uid")));
-      });
-    if (failed_lists_ == problems && !rule.MatchesEvents()) NoteLostTriggers(rule, *lost);
+    const auto note_found = [&](const ResourcePtr&, const Value& object) {
+      lost->erase(std::string(MetadataField(object, "uid")));
+    };
+    if (!lost->empty() && list(true, note_found) && !rule.MatchesEvents())
+      NoteLostTriggers(rule, *lost);
 
     list(false, [&](const ResourcePtr& resource, const Value& object) {
       const Trigger trigger = TriggerOf(*resource, object);
@@ -173,9 +173,12 @@ class Planner {
 
   void PlanTtl() {
     cause_ = "the label " + std::string(policy::kyverno::kTtlLabel);
-    ListLabelled(policy::kyverno::kTtlLabel, [&](const ResourcePtr& resource, const Value& object) {
-      if (Includes(object)) Check(Deleter(writer_, view_, {}).Expire(resource, object));
-    });
+    const auto expire = [&](const ResourcePtr& resource, const Value& object) {
+      if (!Includes(object)) return;
+      const base::Result<void> expired = Deleter(writer_, view_, {}).Expire(resource, object);
+      if (!expired.ok()) sink_.problem(cause_, expired.error());
+    };
+    ListLabelled(policy::kyverno::kTtlLabel, sink_.problem, expire);
   }
 
  private:
@@ -213,22 +216,21 @@ class Planner {
 
   bool Includes(const Value& object) const { return !sink_.includes || sink_.includes(object); }
 
-  void Check(const base::Result<void>& result) const {
-    if (!result.ok() && reports_problems_) sink_.problem(cause_, result.error());
-  }
-
-  void List(const ResourcePtr& resource, const ListOptions& options, const Visitor& visit) {
+  // Returns false after it has passed an error to `report`.
+  bool List(const ResourcePtr& resource, const ListOptions& options,
+            const PlanSink::ErrorHandler& report, const Visitor& visit) {
     const base::Result<void> listed = client_.List(*resource, options, [&](const Value& object) {
       visit(resource, object);
       return true;
     });
-    if (!listed.ok()) ++failed_lists_;
-    Check(listed);
+    if (!listed.ok()) report(cause_, listed.error());
+    return listed.ok();
   }
 
-  void ListLabelled(std::string_view label, const Visitor& visit) {
+  void ListLabelled(std::string_view label, const PlanSink::ErrorHandler& report,
+                    const Visitor& visit) {
     for (const ResourcePtr& one : served_->all()) {
-      if (IsSearchedForLabels(*one)) List(one, {.label_selector = label}, visit);
+      if (IsSearchedForLabels(*one)) List(one, {.label_selector = label}, report, visit);
     }
   }
 
@@ -273,8 +275,6 @@ class Planner {
   std::set<std::string> held_;                  // UIDs
   std::set<std::string> wanted_;                // the UIDs of the objects that some rule generates
   std::map<std::string, Unclaimed> unclaimed_;  // by UID
-  std::size_t failed_lists_ = 0;
-  bool reports_problems_ = true;
 };
 
 }  // namespace
@@ -284,7 +284,8 @@ void PlanChanges(ClusterClient& client, const PolicyView& view,
   Planner planner(client, view, sink);
   const bool synchronizes = std::ranges::any_of(view.catalog->rules(), &TriggerRule::synchronizes);
   const bool shows_unclaimed = enabled.generate && sink.unclaimed;
-  if ((enabled.generate && synchronizes) || shows_unclaimed) planner.FindDownstreams(synchronizes);
+  if ((enabled.generate && synchronizes) || shows_unclaimed)
+    planner.FindDownstreams(synchronizes ? sink.problem : sink.may_lack_unclaimed);
   for (const TriggerRule& rule : view.catalog->rules()) {
     if (rule.IsEnabled(enabled) && (rule.synchronizes || rule.on_existing)) planner.PlanRule(rule);
   }

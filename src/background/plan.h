@@ -14,10 +14,12 @@
 namespace portcullis::background {
 
 struct PlanSink {
+  using ErrorHandler = std::function<void(const std::string& cause, const base::Error& error)>;
+
   // `cause` is the policy and rule, or the TTL label.
   std::function<void(const std::string& cause, const Change& change)> change;
   // Is called when the plan is incomplete, or a rule would fail.
-  std::function<void(const std::string& cause, const base::Error& error)> problem;
+  ErrorHandler problem;
   // Returns true if this trigger or candidate for deletion belongs to the plan. If the function is
   // unset, all objects do.
   std::function<bool(const doc::Value& object)> includes = {};
@@ -30,6 +32,9 @@ struct PlanSink {
   // like a copy or its trigger is gone. May be unset.
   std::function<void(const std::string& cause, const ObjectRef& object, const std::string& reason)>
       unclaimed = {};
+  // Receives an error that can hide only unclaimed objects, and no change. It must be set if
+  // `unclaimed` is.
+  ErrorHandler may_lack_unclaimed = {};
 };
 
 // Reports to `sink` what the enabled controllers would write when they first start, and what

@@ -125,6 +125,9 @@ int RunScanPlan(const Args& args) {
     ++left;
     PrintHeldOrUnclaimed("unclaimed", cause, object, reason, KeepOrDelete(object), output);
   };
+  plan.may_lack_unclaimed = [&](const std::string&, const base::Error& error) {
+    sink.Announce({error.code, "the plan may lack unclaimed objects: " + error.message});
+  };
   plan.problem = [&](const std::string& cause, const base::Error& error) {
     sink.Error({error.code, cause + ": " + error.message});
   };

@@ -376,6 +376,7 @@ def test_plan():
     run("scan --plan -n d", 0)
     proxy.fail("configmaps", 403)
     run("scan --plan", 2)
+    run("scan --plan --quiet --controllers generate -n d", 0, "the plan may lack unclaimed objects", "configmaps")
     proxy.heal()
     site.put(
         GOOD,

@@ -22,8 +22,7 @@ constexpr std::uint64_t kSlowRemovalRetryMilliseconds = 60'000;
 // Adds a removed rule's object to `portcullis triggers list`, with the reason why it stays.
 void ListLeftover(const std::string& id, const RuleRecord& record, const Downstream& object,
                   Backlog& out) {
-  std::string detail = "its rule was removed, and no rule has taken it over";
-  if (object.is_copy) detail.append("; it is kept, because ").append(Explain(Reason::kIsCopy));
+  std::string detail = DetailOfLeftover(object);
   if (record.is_recorded)
     detail += "; it was made for a request, so if you delete it, it does not come back";
   ListUnclaimed(id, object, HasPasswords(record), std::move(detail), out);

@@ -79,6 +79,12 @@ std::string DetailOfCopy() {
          std::string(Explain(Reason::kIsCopy));
 }
 
+std::string DetailOfLeftover(const Downstream& object) {
+  std::string detail = "its rule was removed, and no rule has taken it over";
+  if (object.is_copy) detail.append("; it is kept, because ").append(Explain(Reason::kIsCopy));
+  return detail;
+}
+
 Remedy RemedyFor(const Hold& hold) {
   if (hold.decision.action == Action::kHoldDeletion) return KeepOrDelete(hold.object.ref);
   return {KubectlFor("annotate", hold.object.ref) + " " + std::string(kOverwriteAnnotation) +
