@@ -1,6 +1,7 @@
 // What becomes of claims and passwords: "Claims and passwords" in docs/controllers.md.
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <initializer_list>
 #include <string>
@@ -30,6 +31,15 @@ class TenantCluster : public Cluster {
     first_ = Data();
   }
   void Do(TenantAction action, std::string_view plan = "basic") { actor_.Play({action, plan}); }
+  // Creates the tenant in team-1, and runs the cluster for that long.
+  void AddSecondTenant(std::uint64_t milliseconds) {
+    actor_.Play({.action = TenantAction::kToggleTenant, .ns = "team-1", .wait = milliseconds});
+  }
+  std::size_t CountObjectsOfSecondTenant() {
+    return static_cast<std::size_t>(std::ranges::count_if(server().objects(), [](const auto& item) {
+      return MetadataField(item.second, "namespace") == "team-1" && !PolicyOf(item.second).empty();
+    }));
+  }
   void Restart() { actor_.Play({.action = TenantAction::kFault, .fault = kRestart}); }
   // Applies the basic policy, with the first occurrence of each text replaced.
   void Edit(std::initializer_list<std::pair<std::string_view, std::string_view>> replacements) {
@@ -68,6 +78,30 @@ void DataOutlastsItsLabelAndItsPolicy(const TenantHistory& setup) {
     c.Do(come_back);
     Expect(c.HasFirstData() && !c.Find(kAccessKey).is_null() && c.Listed().empty());
   }
+}
+
+void ANewLeaderCreatesWhatWasRefused(std::string_view name, std::uint64_t refused_milliseconds) {
+  TenantCluster c({.is_cel = true});
+  c.Refuse([name](const match::AdmissionRequest& request) { return request.name == name; });
+  c.AddSecondTenant(refused_milliseconds);
+  c.Restart();
+  Expect(c.CountObjectsOfSecondTenant() == 3);
+  c.StopReplicas();
+  c.Refuse({});
+  c.Restart();
+  Expect(c.CountObjectsOfSecondTenant() == 4 && c.Listed().empty() && c.HasFirstData());
+}
+
+void ANewLeaderCompletesATenantAfterACrash(std::size_t created_objects) {
+  TenantCluster c({.is_cel = true});
+  c.AddSecondTenant(0);
+  for (int step = 0; step < 1000 && c.CountObjectsOfSecondTenant() < created_objects; ++step)
+    c.RunFor(1);
+  PlayFault(c, kCrash);
+  c.RunFor(1000);
+  Expect(c.CountObjectsOfSecondTenant() == created_objects);
+  c.RunFor(3 * kGracePeriod);
+  Expect(c.CountObjectsOfSecondTenant() == 4 && c.HasFirstData());
 }
 
 void KeptDataGoesWithItsTrigger(const TenantHistory& setup) {
@@ -205,6 +239,11 @@ void RunKeptExamples() {
     AWaitingTriggerGetsTheClaim(is_cel);
     AnOverwriteKeepsOnlyTheRandomKeys(is_cel);
   }
+  for (const std::string_view name : {"files", "password", "pull-basic"}) {
+    for (const std::uint64_t milliseconds : {200U, 90'000U})
+      ANewLeaderCreatesWhatWasRefused(name, milliseconds);
+  }
+  for (const std::size_t count : {1U, 2U, 3U}) ANewLeaderCompletesATenantAfterACrash(count);
   AKeptClaimThatATeamAppliesOutlivesItsTrigger();
   // The answer to a write of the list is lost, and a policy returns to a clone that it has left.
   for (const std::uint64_t seed : {9630367U, 9601045U})

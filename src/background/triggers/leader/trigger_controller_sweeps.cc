@@ -184,7 +184,9 @@ void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std
     if (on_existing) item.causes |= kExisting;
     if (rule.synchronizes) {
       const bool has_applied = known.has_applied();
-      if (has_applied) item.causes &= ~kCreated;  // an earlier leader has seen it
+      // An earlier leader has begun to handle the creation, but has not noted that it finished.
+      if (has_applied && (item.causes & kCreated) != 0)
+        item.causes = (item.causes & ~kCreated) | kUnfinished;
       // The sweep also queues a trigger with a running job, which may use the earlier version of
       // the rule.
       if (has_applied || queue_->IsRunning(trigger.uid) || state->lost_triggers != nullptr ||

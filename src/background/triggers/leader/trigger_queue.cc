@@ -30,16 +30,10 @@ constexpr std::uint64_t kThrottleMilliseconds = 3000;
 constexpr unsigned kErrorsBeforeCrowding = 600;
 constexpr std::size_t kConcurrentJobs = 10;
 constexpr std::size_t kMaxUnkeptBytes = std::size_t{8} << 20;
-// If a trigger's kind is not served, its work is dropped once this many milliseconds have passed
-// since its first failure, unless it has a recorded request or generated objects. The work is not
-// dropped at once, because discovery lacks CRDs while an API server starts.
+// A trigger's work is dropped once its kind has not been served for this long, unless it has a
+// recorded request or generated objects. The work is not dropped at once, because discovery lacks
+// CRDs while an API server starts.
 constexpr std::uint64_t kLongestUnservedMilliseconds = 600'000;
-
-// Returns the text by which log messages name the rule's policy and the trigger.
-std::string SubjectOf(const std::string& rule, const ObjectRef& trigger, const std::string& uid) {
-  return PolicyKey::OfRule(rule).Describe() + " for " +
-         (trigger.resource != nullptr ? trigger.Describe() : uid);
-}
 
 // Adds the UID to the rule's lost triggers. The set is copied, because running tasks share it.
 void NoteLostTrigger(const ActiveRule& rule, const std::string& uid) {
@@ -51,6 +45,11 @@ void NoteLostTrigger(const ActiveRule& rule, const std::string& uid) {
 }
 
 }  // namespace
+
+std::string SubjectOf(const std::string& rule, const ObjectRef& trigger, const std::string& uid) {
+  return PolicyKey::OfRule(rule).Describe() + " for " +
+         (trigger.resource != nullptr ? trigger.Describe() : uid);
+}
 
 void NoteDiscarded(Environment& env, const std::string& rule, const ObjectRef& trigger,
                    const std::string& uid, std::string_view why) {
@@ -151,11 +150,13 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
     return done({true});
   const Turn turn = TakeTurn(uid, work);
   if (turn == Turn::kNone) return;
-  bool is_unserved = false;
   if (work.trigger.resource != nullptr) {
-    const ResourcePtr served = env_.client.resources()->Served(*work.trigger.resource);
-    is_unserved = served == nullptr;
-    if (!is_unserved) work.trigger.resource = served;
+    if (const ResourcePtr served = env_.client.resources()->Served(*work.trigger.resource)) {
+      work.trigger.resource = served;
+      work.unserved_since_milliseconds.reset();
+    } else if (!work.unserved_since_milliseconds) {
+      work.unserved_since_milliseconds = now;
+    }
   }
   auto run = std::make_shared<TriggerJob>(TriggerJob{.view = env_.view,
                                                      .uid = uid,
@@ -174,12 +175,14 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
     }
     const ActiveRule& active = *item.rule;
     const bool went_with_its_kind =
-        is_unserved && item.request.empty() && parts_.states.Of({active.id, uid}).objects.empty() &&
-        now - item.failures.since.value_or(now) > kLongestUnservedMilliseconds;
+        now - work.unserved_since_milliseconds.value_or(now) > kLongestUnservedMilliseconds &&
+        item.request.empty() && parts_.states.Of({active.id, uid}).objects.empty();
     if (active.rule == nullptr || went_with_its_kind ||
         (active.is_sweep_done && item.causes == kExisting)) {
       if (active.rule == nullptr && (item.failures.since || !item.request.empty()))
         NoteDiscarded(env_, active.id, work.trigger, uid);
+      else if (went_with_its_kind)
+        NoteDiscarded(env_, active.id, work.trigger, uid, "its kind is not served");
       Release(item);
       continue;
     }
@@ -192,10 +195,12 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
     // which an earlier run in the same job would outdate.
     const bool awaits_run =
         active.rule->synchronizes && !run->tasks.empty() && run->tasks.back().rule == active.rule;
-    // A recorded update or a deleted trigger's last state is used only once, so the generated
-    // objects must be known first.
-    const bool awaits_objects = (!task.update.empty() || !task.migration.last_state.empty()) &&
-                                (!parts_.generated.is_synced() || active.followed_since == 0);
+    // A recorded update, a deleted trigger's last state and the journal's note of an unfinished run
+    // are each used only once, so the generated objects must be known first.
+    const bool is_used_once = !task.update.empty() || !task.migration.last_state.empty() ||
+                              (task.Has(kUnfinished) && !item.kept_key.empty());
+    const bool awaits_objects =
+        is_used_once && (!parts_.generated.is_synced() || active.followed_since == 0);
     if (awaits_offer || awaits_run || awaits_objects || parts_.store.IsSavingMarks(owner)) {
       run->has_postponed = run->has_postponed || !awaits_run;
       // Clearing `serial` stops deletions from waiting for this postponed item. They must not wait
@@ -358,7 +363,7 @@ void TriggerQueue::OnSuccess(const TriggerJob& run, std::size_t number, Item& it
   // Run the rule again, because the trigger may have changed since the request. That run also
   // repeats a refused write. Repeating the request itself would bring back what a later request
   // deletes.
-  const unsigned repeated = outcome.error ? kUpdated : 0U;
+  const unsigned repeated = outcome.error ? kUpdated | kUnfinished : 0U;
   Add(run.uid, run.trigger,
       {.rule = item.rule, .causes = kResync | repeated, .settled_causes = repeated});
   parts_.store.SetRequest({rule.id, run.uid}, origin,
@@ -393,6 +398,8 @@ bool TriggerQueue::OnFailure(const TriggerJob& run, std::size_t number, Item& it
     const std::string origin = OriginOf(task.request, rule);
     if (!origin.empty()) parts_.store.SetRequest({rule.id, run.uid}, origin, [] {});
   }
+  if (outcome.has_tried_creation && rule.synchronizes && rule.is_volatile && !rule.has_one_target)
+    NoteUnfinished(run.uid, run.trigger, item);
   if (!is_transient) item.failed_takeovers = outcome.failed_takeovers;
   if (outcome.only_refusals_remain) item.settled_causes = item.causes;
   if (is_transient && !task.quick_retries_exhausted && run.trigger.resource != nullptr &&
@@ -468,62 +475,6 @@ void TriggerQueue::SetAside(const std::string& uid, Work& work, Item item, std::
   EndTurn(item);
   work.failed.push_back(std::move(item));
   retries_.Add(uid, delay);
-}
-
-bool TriggerQueue::Keep(const std::string& uid, const ObjectRef& trigger, Item& item) {
-  KeptTrigger entry{item.rule->id,
-                    item.rule->policy_uid,
-                    uid,
-                    trigger,
-                    item.causes & ~unsigned{kMatchChanged},
-                    item.request,
-                    item.order};
-  for (const Downstream& target : item.objects) entry.finished.push_back(target.uid);
-  entry.last_state = item.last_state;
-  const auto is_kept = std::make_shared<bool>(false);
-  if (!parts_.kept.Keep(entry, [is_kept, done = item.done] {
-        *is_kept = true;
-        if (done) done();
-      }))
-    return false;
-  item.done = nullptr;
-  item.is_kept = is_kept;
-  item.kept_key = entry.Key();
-  return true;
-}
-
-// During a pause or shutdown, stores the accepted requests as kept work. Later, the API server
-// would no longer have the history that shows that it accepted them.
-void TriggerQueue::KeepRequests(const std::string& uid, Work& work) {
-  if (!env_.paused && !is_stopped_) return;
-  // Recorded updates and the last states of deleted triggers may fill only this share of the room
-  // for kept work. The rest is for required requests: if those stay in the webhook's part of the
-  // journal and fill it, new requests are denied.
-  constexpr double kRoomForEvidence = 0.5;
-  for (Item& item : work.waiting) {
-    const bool has_room = parts_.kept.usage() < kRoomForEvidence;
-    // The deleted trigger's last state is stored, because the next leader must know that this one
-    // has seen the deletion. Otherwise it would leave the trigger's objects to the user.
-    if (!item.last_state.empty() && item.kept_key.empty() && has_room)
-      Keep(uid, work.trigger, item);
-    if (!item.done) continue;
-    if ((item.causes & kUpdateRecorded) == 0 || has_room) {
-      Keep(uid, work.trigger, item);
-    } else if (env_.paused) {
-      env_.Fail(Controller::kGenerate,
-                "the lost update of " + SubjectOf(item.rule->id, work.trigger, uid),
-                {base::ErrorCode::kUnsupported, "too many requests wait for the end of the pause"});
-      ++env_.counters(Controller::kGenerate).dropped;
-      Release(item);
-      item.request.clear();
-    }
-  }
-}
-
-void TriggerQueue::Release(Item& item) {
-  unkept_bytes_ -= std::exchange(item.unkept_bytes, 0);
-  if (!item.kept_key.empty()) parts_.kept.Remove(item.kept_key);
-  if (item.done) jobs_.OnLoop(std::exchange(item.done, nullptr))();
 }
 
 void TriggerQueue::Tidy() {

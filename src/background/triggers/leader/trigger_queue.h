@@ -128,6 +128,8 @@ struct ActiveRule {
   bool IsNewerThan(const Downstream& object) const { return object.created <= WrittenAt(); }
 };
 
+// Returns the text by which log messages name the rule's policy and the trigger.
+std::string SubjectOf(const std::string& rule, const ObjectRef& trigger, const std::string& uid);
 // Logs that failed work or a recorded admission request will never run. `rule` is the rule's ID.
 void NoteDiscarded(Environment& env, const std::string& rule, const ObjectRef& trigger,
                    const std::string& uid, std::string_view why = "its rule is gone");
@@ -273,6 +275,8 @@ class TriggerQueue {
     // The watch has reported the trigger's deletion. While its kind is not served, nothing else can
     // show that the trigger is gone.
     bool is_deleted = false;
+    // When a job first found that the trigger's kind is not served, by the event loop's clock.
+    std::optional<std::uint64_t> unserved_since_milliseconds;
   };
   // Which of a trigger's waiting rules may run now.
   enum class Turn : std::uint8_t { kAllRules, kClusterRules, kNone };
@@ -334,6 +338,9 @@ class TriggerQueue {
   void SetAside(const std::string& uid, Work& work, Item item, std::uint64_t delay);
   // Starts writing the item to the journal. Returns false if there is no room for it.
   bool Keep(const std::string& uid, const ObjectRef& trigger, Item& item);
+  // Adds the cause kUnfinished to an item that has failed while it created objects, and stores that
+  // cause for the next leader.
+  void NoteUnfinished(const std::string& uid, const ObjectRef& trigger, Item& item);
   void KeepRequests(const std::string& uid, Work& work);
   // Removes the journal's records of an item that needs no further attempt.
   void Release(Item& item);

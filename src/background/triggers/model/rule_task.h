@@ -66,6 +66,9 @@ enum Cause : unsigned {
   // A rule with random values was edited, but not in what it generates. Its values stay, and the
   // objects of triggers that no longer match are deleted. This bit is never stored.
   kMatchChanged = 16384,
+  // An earlier run may have created only some of its objects. A rule with random values or times
+  // then creates the others, which it would otherwise leave out.
+  kUnfinished = 32768,
 };
 
 // Returns true if a synchronized rule needs a trigger's original request to generate the same
@@ -274,6 +277,8 @@ struct RuleOutcome {
   // The ID of the rule that the run has chosen among RuleTask::predecessors.
   std::string predecessor;
   bool has_taken_over = false;
+  // True if the run has asked the API server to create an object, whatever the answer was.
+  bool has_tried_creation = false;
   // The ObjectRef::Key of each object that the rule generates, but has failed to take over.
   std::set<std::string> failed_takeovers;
   // The ObjectRef::Key of each object in RuleTask::without_request that the rule seems to generate.

@@ -225,6 +225,7 @@ base::Result<void> GenerateRun::Create(const ObjectRef& ref, const Value& wanted
 
 base::Result<void> GenerateRun::Store(const ObjectRef& ref, const Value& wanted,
                                       const Value& source, bool has_existed) {
+  out_.has_tried_creation = true;
   base::Result<Value> created = writer_.Create(ref, wanted, {.applies = rule_.applies}, arena_);
   if (!created.ok() && IsTransient(created.error())) out_.maybe_created.insert(ref.Key());
   if (!created.ok())

@@ -58,10 +58,8 @@ bool GenerateRun::MayAdd(const Downstream& missing) const {
   const bool has_kept = std::ranges::any_of(downstreams(), is_irreplaceable);
   if (has_kept && std::ranges::all_of(downstreams(), has_stayed))
     return generates_all_ || !is_irreplaceable(missing);
-  // An earlier attempt may have recreated only some objects, because a write failed or a name was
-  // taken.
-  const bool has_failed = has_kept && task_.settled_causes != 0;
-  return generates_all_ && (has_failed || task_.state.contested.contains(missing.ref.Key()));
+  // An earlier run may have created only some objects, because it failed or a name was taken.
+  return generates_all_ && (Has(kUnfinished) || task_.state.contested.contains(missing.ref.Key()));
 }
 
 base::Result<bool> GenerateRun::HasSteadyNames(const ApiResource& resource) {
