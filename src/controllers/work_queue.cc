@@ -65,12 +65,20 @@ bool WorkQueue::ClaimForTenant(const std::string& key, const std::string& tenant
 }
 
 void WorkQueue::WaitForTenant(const std::string& key, const std::string& tenant) {
-  --running_;
   const auto found = items_.find(key);
   Item& item = found->second;
+  running_.erase(running_.find(item.place.urgency));
   item.is_running = item.is_dirty = false;
   item.tenant = tenant;
   waiting_[tenant].emplace(item.place, &found->first);
+}
+
+// A revocation needs several calls and sometimes a second job. The limit leaves it free jobs, and a
+// larger share of a busy API server.
+bool WorkQueue::HasJobForBacklog() const {
+  constexpr std::size_t kMostJobsBesideRevocation = 2;
+  return !running_.contains(Urgency::kRevocation) ||
+         running_.count(Urgency::kBacklog) < kMostJobsBesideRevocation;
 }
 
 bool WorkQueue::HasJobForTenants() const {
@@ -93,6 +101,7 @@ void WorkQueue::Unschedule(Item& item) {
 }
 
 const WorkQueue::Due::value_type* WorkQueue::FirstOf(Urgency urgency) const {
+  if (urgency == Urgency::kBacklog && !HasJobForBacklog()) return nullptr;
   const Due::value_type* first = nullptr;
   const auto consider = [&](const Due& keys) {
     const auto found = keys.lower_bound({urgency});
@@ -136,7 +145,7 @@ void WorkQueue::Schedule(const std::string& key, std::uint64_t delay, Urgency ur
 void WorkQueue::Run() {
   // The event loop also accepts connections, so each turn of the loop starts only a few keys.
   constexpr int kKeysPerTurn = 8;
-  for (int started = 0; running_ < concurrency_; ++started) {
+  for (int started = 0; running_.size() < concurrency_; ++started) {
     const Due::value_type* next = Next();
     if (next == nullptr || !may_run_()) return;
     const std::uint64_t now = uv_now(loop_);
@@ -148,14 +157,14 @@ void WorkQueue::Run() {
     Item& item = items_.at(key);
     Unschedule(item);
     item.is_running = true;
-    ++running_;
+    running_.insert(item.place.urgency);
     reconcile_(key, [this, key](Result result) { Finish(key, result); });
   }
 }
 
 void WorkQueue::Finish(const std::string& key, Result result) {
-  --running_;
   const Item item = items_.extract(key).mapped();
+  running_.erase(running_.find(item.place.urgency));
   busy_tenants_.erase(item.tenant);
   if (result.retry) {
     items_[key].failures = item.failures + 1;

@@ -104,6 +104,27 @@ TEST(WorkQueue, RepairsTakeTurnsWithAllOtherWork) {
   EXPECT_EQ(uv_loop_close(&loop), 0);
 }
 
+TEST(WorkQueue, TheBacklogGetsTwoJobsBesideARevocation) {
+  uv_loop_t loop;
+  uv_loop_init(&loop);
+  {
+    std::map<std::string, WorkQueue::Done> running;
+    WorkQueue queue(
+        &loop, 10, [] { return true; },
+        [&](const std::string& key, const WorkQueue::Done& done) { running[key] = done; });
+    for (int key = 0; key < 20; ++key) queue.Add(std::to_string(key));
+    queue.Prefer("urgent", Urgency::kRevocation);
+    uv_run(&loop, UV_RUN_DEFAULT);
+    EXPECT_EQ(running.size(), 3U);
+    ASSERT_TRUE(running.contains("urgent"));
+    running.extract("urgent").mapped()({});
+    uv_run(&loop, UV_RUN_DEFAULT);
+    EXPECT_EQ(running.size(), 10U);
+  }
+  uv_run(&loop, UV_RUN_DEFAULT);
+  EXPECT_EQ(uv_loop_close(&loop), 0);
+}
+
 TEST(WorkQueue, TenantsGetTwoOfTenJobs) {
   uv_loop_t loop;
   uv_loop_init(&loop);
