@@ -120,6 +120,7 @@ class Cluster {
   void Disturb(const Faults& faults);
   void Heal();
   void ExpireHistory();
+  void AllowLateThreads(bool allows) { scheduler_.AllowLateStarts(allows); }
   // Some other webhook denies the controllers' requests for which `which` holds, also after Heal.
   void Refuse(std::function<bool(const match::AdmissionRequest&)> which) {
     refuses_ = std::move(which);

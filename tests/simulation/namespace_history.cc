@@ -249,8 +249,12 @@ void NamespaceActor::PlayInBacklog(const NamespaceStep& step, Dice& dice) {
   }
   cluster_.RunFor(kUntilQueuedMilliseconds);
   urgent_writes_.push_back({key, cluster_.server().log().size()});
+  // The judge takes the order of the writes for that of the jobs. No queue can keep other jobs from
+  // overtaking a thread that stalls.
+  cluster_.AllowLateThreads(false);
   cluster_.Pause(false);
   ComeToRest();
+  cluster_.AllowLateThreads(true);
 }
 
 void NamespaceActor::Play(const NamespaceStep& step) {

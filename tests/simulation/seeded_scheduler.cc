@@ -80,7 +80,7 @@ SeededScheduler::EventId SeededScheduler::After(std::uint64_t milliseconds,
 void SeededScheduler::Start(std::function<void()> task) {
   Task& started = *tasks_.emplace_back(std::make_unique<Task>());
   started.body = std::move(task);
-  started.until = now_ + (dice_.Chance(10) ? dice_.Below(50) : 0);  // a thread may start late
+  started.until = now_ + (allows_late_starts_ && dice_.Chance(10) ? dice_.Below(50) : 0);
   started.stack = TakeStack();
   getcontext(&started.context);
   started.context.uc_stack = {.ss_sp = started.stack, .ss_flags = 0, .ss_size = kStackBytes};

@@ -55,6 +55,8 @@ class SeededScheduler final : public background::Scheduler {
              std::optional<std::uint64_t> milliseconds) override;
 
   // The rest is for the test itself, and not for tasks or events.
+  // By default, one task in ten starts up to 50 ms late.
+  void AllowLateStarts(bool allows) { allows_late_starts_ = allows; }
   void RunFor(std::uint64_t milliseconds);
   // Runs the simulation until the task has ended.
   void Complete(const std::function<void()>& task);
@@ -75,6 +77,7 @@ class SeededScheduler final : public background::Scheduler {
   bool Step(std::uint64_t end);
 
   Dice dice_;
+  bool allows_late_starts_ = true;
   std::uint64_t now_;
   std::uint64_t serial_ = 0;
   std::uint64_t steps_now_ = 0;  // since the clock last moved
