@@ -121,7 +121,8 @@ class StatusReader {
     PC_ASSIGN(const Value lease, GetLease(portcullis_.ns, "portcullis"));
     out_.is_paused = (!lease.is_null() && kube::PausesControllers(lease)) ||
                      (out_.has_controllers && !lacks_pause_flag_);
-    if (AnnotationOf(lease, kube::kSwitch) == "off") {
+    out_.has_emergency_stop = AnnotationOf(lease, kube::kSwitch) == "off";
+    if (out_.has_emergency_stop) {
       enforces.emplace_back("the emergency stop of Portcullis is on");
       out_.portcullis_is_ready.push_back(enforces.back());
     }
@@ -330,6 +331,9 @@ Step Status::Next() const {
   if (!has_kyverno) return plans_to_stop_predicting ? Step::kStopPredicting : Step::kNone;
   if (!has_portcullis) return Step::kObserve;
   if (observes) return kyverno_lacks_controllers ? Step::kStartKyvernoControllers : Step::kEnforce;
+  // A rollback has stopped after it handed admission back, and before it started the controllers.
+  if (has_emergency_stop && kyverno_enforces.empty() && kyverno_lacks_controllers)
+    return Step::kRollBack;
   if (!kyverno_is_stopped.empty()) return Step::kStopKyverno;
   return is_paused || !has_controllers ? Step::kStartControllers : Step::kUninstall;
 }

@@ -68,6 +68,7 @@ struct Status {
 
   bool has_portcullis = false;
   bool observes = false;
+  bool has_emergency_stop = false;  // its webhooks are switched off
   std::vector<std::string> portcullis_is_ready;
   std::vector<std::string> portcullis_enforces;
   // True if Portcullis has controllers, even if they are paused or their Pods are still stopping.

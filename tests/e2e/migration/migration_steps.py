@@ -148,6 +148,10 @@ def test_gates():
         '--patch=[{"op": "remove", "path": "/spec/rules/0/generate/synchronize"}]',
     )
     runner.simulation.stuck = set()
+    runner.write_tool("helm", "exit 1")
+    status, _, state = runner.script("rollback.sh")
+    check("after Helm has failed, the next step is still the rollback", status and state["next"]["step"] == "roll-back")
+    runner.use_helm(helm)
     # No controller runs here. The hold begins while the script looks for the sources of clones.
     with_backlog = runner.write_tool(
         "with-backlog",
