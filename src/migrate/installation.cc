@@ -219,6 +219,11 @@ std::string Kyverno::ConfigMapName() const {
   return std::string(admission().program().Variable("INIT_CONFIG", "kyverno"));
 }
 
+bool Kyverno::IgnoresFailures() const {
+  return ProgramOf(Component::kAdmission)
+      .Switch("forceFailurePolicyIgnore", false, "FLAG_FORCE_FAILURE_POLICY_IGNORE");
+}
+
 bool Kyverno::ProtectsManagedResources(Component component) const {
   return ProgramOf(component).Switch("protectManagedResources", false,
                                      "FLAG_PROTECT_MANAGED_RESOURCES");

@@ -95,6 +95,8 @@ struct Kyverno {
   // Returns the component's container, or one without any flags if the component is not used.
   Program ProgramOf(Component component) const;
   bool ProtectsManagedResources(Component component) const;
+  // Returns whether Kyverno treats the failurePolicy of every policy as Ignore.
+  bool IgnoresFailures() const;
 
   // The remaining functions may be called only if the admission controller exists.
   const Deployment& admission() const { return *(*this)[Component::kAdmission]; }

@@ -140,7 +140,8 @@ void FindRequesterWarnings(const Survey& survey, Findings& findings) {
       if (rule.name != trigger.name) continue;
       std::vector<base::Error> warnings;
       if (!PlansClientCa(survey))
-        warnings = mistakes::FindRequesterRisks(rule, trigger.CanGenerateRbac());
+        warnings = mistakes::FindRequesterRisks(rule, trigger.CanGenerateRbac(),
+                                                survey.kyverno.IgnoresFailures());
       if (const auto replaced = mistakes::FindValueReplacedByUpdates(rule);
           replaced && analysis::GeneratesRequester(rule))
         warnings.push_back(*replaced);

@@ -225,8 +225,7 @@ class ValueChooser {
     add_list("--omit-events", tuning.omitted_events);
     if (tuning.open_reports) out.emplace_back("--open-reports");
     if (tuning.reports_native_mutations) out.emplace_back("--report-native-mutations");
-    if (admission_.Switch("forceFailurePolicyIgnore", false, "FLAG_FORCE_FAILURE_POLICY_IGNORE"))
-      out.emplace_back("--ignore-failures");
+    if (kyverno_.IgnoresFailures()) out.emplace_back("--ignore-failures");
     const std::string interval =
         kyverno_.ProgramOf(Component::kReports).Flag("backgroundScanInterval");
     if (IsDuration(interval) && interval != "1h") out.push_back("--resync-interval=" + interval);

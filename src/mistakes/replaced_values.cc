@@ -131,14 +131,15 @@ bool IsGeneratingPolicy(const analysis::Rule& rule) {
 
 // Returns whether admission requests start this generate or mutate-existing rule, and are admitted
 // even if the webhook cannot record them.
-bool AdmitsUnrecordedRequests(const analysis::Rule& rule) {
+bool AdmitsUnrecordedRequests(const analysis::Rule& rule, bool ignores_failures) {
   const doc::Value spec = doc::MapAt(rule.document, "spec");
   const bool runs_for_requests =
       IsClassicRule(rule)
           ? doc::BoolAt(spec, "admission", true)
           : doc::BoolAt(doc::MapAt(spec, {"evaluation", "admission"}), "enabled", true);
   if (!runs_for_requests) return false;
-  if (!IsGeneratingPolicy(rule)) return model::DecodeSettings(spec).ignores_errors;
+  if (!IsGeneratingPolicy(rule))
+    return ignores_failures || model::DecodeSettings(spec).ignores_errors;
   return doc::MapAt(rule.document, {"metadata", "annotations"})
              .StringAt("portcullis/failure-policy", "Ignore") == "Ignore";
 }
@@ -173,7 +174,8 @@ std::vector<base::Error> FindValuesReplacedByUpdates(const doc::Value& policy) {
   return out;
 }
 
-std::vector<base::Error> FindRequesterRisks(const analysis::Rule& rule, bool can_generate_rbac) {
+std::vector<base::Error> FindRequesterRisks(const analysis::Rule& rule, bool can_generate_rbac,
+                                            bool ignores_failures) {
   std::vector<base::Error> out;
   if (!GeneratesOrMutatesExisting(rule) || !ReadsRequester(rule)) return out;
   if (can_generate_rbac && RunsForMoreThanCreation(rule))
@@ -185,10 +187,13 @@ std::vector<base::Error> FindRequesterRisks(const analysis::Rule& rule, bool can
         "set `operations: [CREATE]`, or the chart value clientCA; for CREATE alone, a classic rule "
         "keeps a binding outside its trigger as `unclaimed` when the trigger is deleted, and a "
         "GeneratingPolicy does not"));
-  if (AdmitsUnrecordedRequests(rule)) {
-    const std::string setting = IsGeneratingPolicy(rule)
-                                    ? "the annotation `portcullis/failure-policy: Fail`"
-                                    : "`failurePolicy: Fail`";
+  if (AdmitsUnrecordedRequests(rule, ignores_failures)) {
+    std::string setting = "`failurePolicy: Fail`";
+    if (IsGeneratingPolicy(rule)) {
+      setting = "the annotation `portcullis/failure-policy: Fail`";
+    } else if (ignores_failures) {
+      setting += " and remove the server's flag --ignore-failures";
+    }
     out.push_back(ValueWarning(
         PathOfRule(rule),
         "this rule reads the requester and its failure policy is Ignore, so it never runs for a "

@@ -22,8 +22,10 @@ std::vector<base::Error> FindValuesReplacedByUpdates(const doc::Value& policy);
 
 // Returns the warnings for a generate or mutate-existing rule that reads the requester, on a server
 // without --client-ca. A stranger can then pass for the sender of an update or deletion, and under
-// the failure policy Ignore a real request can be lost.
-std::vector<base::Error> FindRequesterRisks(const analysis::Rule& rule, bool can_generate_rbac);
+// the failure policy Ignore a real request can be lost. `ignores_failures` is the server's flag
+// --ignore-failures.
+std::vector<base::Error> FindRequesterRisks(const analysis::Rule& rule, bool can_generate_rbac,
+                                            bool ignores_failures);
 
 // Returns warnings that say which random values stay, and which can be replaced, when `before` is
 // edited into `after`. It returns none if the two are different policies.

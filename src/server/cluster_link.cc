@@ -68,10 +68,13 @@ void ClusterLink::StartControllers(const ServerOptions& options, ServerState& st
         &state.other_writers);
   }
   state.own_accounts = "system:serviceaccount:" + service.service_namespace + ":";
-  state.permissions = {options.controllers, options.tuning, options.kyverno_compat,
+  state.permissions = {options.controllers,
+                       options.tuning,
+                       options.kyverno_compat,
                        world::ExceptionSettings::OfServer(options.exception_namespaces,
                                                           options.self_service_exceptions),
-                       options.registry};
+                       options.registry,
+                       options.ignore_failures};
   manager_->election().Share(kConfigCopyAnnotation, [this](std::string_view copy) {
     const std::string& own = watch_.config_copy();
     return own.empty() || !manager_->election().leads() ? std::string(copy) : own;

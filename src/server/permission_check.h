@@ -23,6 +23,7 @@ struct PermissionSettings {
   bool kyverno_compat = false;
   world::ExceptionSettings exceptions = {};
   registry::Options registry = {};
+  bool ignores_failures = false;  // --ignore-failures
 };
 
 // Describes the installation for the checks of requirements. The result points into `generation`.

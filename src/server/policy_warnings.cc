@@ -31,14 +31,15 @@ void AddSelectorWarnings(const doc::Value& document, std::vector<std::string>& o
 // Adds warnings about rules that rely on the requesting user, which a forged AdmissionReview could
 // fake.
 void AddRequesterRisks(const doc::Value& policy, const schema::TypeTable& types,
-                       std::vector<std::string>& out) {
+                       bool ignores_failures, std::vector<std::string>& out) {
   std::set<std::string, std::less<>> granting;
   for (background::TriggerRule& rule : background::ReadTriggerRules(policy)) {
     rule.generated_kinds = background::ResolveGeneratedKinds(rule.generated_kinds, types);
     if (rule.CanGenerateRbac()) granting.insert(rule.name);
   }
   for (const analysis::Rule& rule : analysis::RulesOf(policy)) {
-    for (const base::Error& one : mistakes::FindRequesterRisks(rule, granting.contains(rule.name)))
+    for (const base::Error& one :
+         mistakes::FindRequesterRisks(rule, granting.contains(rule.name), ignores_failures))
       out.push_back(WarningOfMistake(one));
   }
 }
@@ -128,7 +129,8 @@ std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generati
     out.push_back(WarningOfMistake(*gap));
   for (const base::Error& one : mistakes::FindValuesReplacedByUpdates(policy))
     out.push_back(WarningOfMistake(one));
-  if (!settings.tuning.authenticates_reviews) AddRequesterRisks(policy, types, out);
+  if (!settings.tuning.authenticates_reviews)
+    AddRequesterRisks(policy, types, settings.ignores_failures, out);
   if (const webhooks::WebhookTarget* target = generation.routing->target()) {
     const webhooks::Installation installation{types, *target, generation.settings->filter(), true};
     for (const base::Error& one : webhooks::ReachOf(policy, installation).unreachable)
