@@ -60,13 +60,13 @@ jobs:
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0; the tests install Helm with it
         with: {init-shell: none}
       # Only the part `cluster` builds all of these programs, so only it may save them.
-      - uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
+      - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         if: matrix.part == 'cluster' && !inputs.command
         with: {path: ~/.cache/portcullis/apiserver-*, key: "apiserver-${{ hashFiles('tests/record/build_server') }}"}
-      - uses: actions/cache/restore@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
+      - uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         if: matrix.part != 'cluster' || inputs.command
         with: {path: ~/.cache/portcullis/apiserver-*, key: "apiserver-${{ hashFiles('tests/record/build_server') }}"}
-      - uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
+      - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: |
             ~/.cache/ccache
