@@ -152,7 +152,7 @@ def metrics() -> str:
     out = head(
         "Metrics and alerts",
         "the server's sources and deploy/chart/alerts.yaml",
-        "`portcullis serve` has these at `/metrics`, over HTTPS on the webhook's port. A feature that is off has no metrics.",
+        "`portcullis serve` exports these metrics at `/metrics`, over HTTPS on the webhook's port. A feature that is off has no metrics.",
     )
     out += "\n## Metrics\n" + table(
         ["Metric", "Type", "Meaning"],
@@ -169,9 +169,9 @@ def metrics() -> str:
     out += (
         "\nA policy's time in a request is divided equally among its rules, and an object's time in a scan among its results. "
         "The time of a generate or mutate-existing rule includes its API calls.\n\n"
-        "A replica keeps at most 4,000 series of results, 600 of their durations, 1,000 of calls and 200 of their durations; namespaced policies get half of that. From half of a limit on,\n"
-        "new series lack the labels for the rule and the resource. At the limit they also lack the policy's name.\n"
-        "The counters keep as many series again with the label `resource_namespace`. Beyond that, new series lack this label. Sums stay exact.\n"
+        "A replica keeps at most 4,000 series for policy results, 600 for policy durations, 1,000 for admission requests and 200 for request durations. Namespaced policies may use half of each limit.\n"
+        "Once a limit is half used, new series lack the labels for the rule and the resource. Once it is reached, they also lack the policy's name.\n\n"
+        "Counters have a second allowance of the same size for series with the label `resource_namespace`. When it is used up, new series lack that label. Sums stay exact.\n"
     )
     alerts = [
         rule
@@ -230,7 +230,7 @@ def finding_codes() -> str:
     out = head(
         "Finding codes",
         "src/project/files/input_record.h and src/migrate/finding_codes.yaml",
-        "The names that reports, flags and baselines use.",
+        "Reports, flags and baselines use these names. The *planned values* are the chart values that `migrate plan` writes.",
     )
     out += "\n## Classes of unchecked input\n\nWhy `apply` or `validate` could not check something. `--fail-on` and `--accept` take these names.\n"
     out += table(["Class", "Meaning"], unchecked_classes())

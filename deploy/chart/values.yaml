@@ -1,12 +1,12 @@
 # A reference (REPOSITORY, REPOSITORY:TAG or REPOSITORY@DIGEST), or a map with any of registry, repository, tag, digest and pullPolicy.
 # A released chart defaults to its own image. In a checkout, the repository defaults to `portcullis` and the tag to the chart's appVersion.
 image:
-# Secrets for pulling that image: [{name: NAME}].
+# Secrets for pulling the image, as [{name: NAME}].
 imagePullSecrets: []
 
-# The webhook's replicas; with autoscaling, the fewest.
+# The number of webhook replicas, or their minimum with autoscaling.
 replicas: 3
-# The most replicas with autoscaling.
+# The maximum number of replicas with autoscaling.
 maxReplicas: 10
 autoscaling:
   # Create a HorizontalPodAutoscaler.
@@ -16,31 +16,31 @@ podDisruptionBudget:
   enabled: true
 
 crds:
-  # Create the policy CRDs, and with controllers.reports the report CRDs, that the cluster lacks. The chart never changes or deletes a CRD.
+  # Create missing policy CRDs. With controllers.reports, also create missing report CRDs. The chart never changes or deletes a CRD.
   install: true
 
 # Policy files, in addition to the policies in the cluster. Each name ends in .yaml, .yml or .json: `--set-file 'policies.mine\.yaml=mine.yaml'`.
 policies: {}
-# Resources that policies may look up. The chart grants the RBAC: [configmaps, apps/deployments, secrets@NAMESPACE].
+# Resources that policies may look up, such as [configmaps, apps/deployments, secrets@NAMESPACE]. The chart grants the RBAC.
 lookUp: []
 # Answer lookups from a watch cache. This is faster, but can miss the previous write.
 cachedLookUps: false
 # Resources that policies use as parameters: [configmaps, example.com/limits].
 parameters: []
-# Triggers of cluster-wide rules that read the requester: [configmaps, apps/deployments]. Without clientCA, the webhook reads each such object
-# to check its review. The chart grants only `get`, and only to the webhook.
+# If a cluster-wide rule reads the requesting user, list the resources that it matches: [configmaps, apps/deployments].
+# Without clientCA, the webhook reads those objects to detect forged requests. The chart grants only `get`, and only to the webhook.
 triggerReads: []
 # Also evaluate the cluster's ValidatingAdmissionPolicies and MutatingAdmissionPolicies.
 native: false
 # Namespaces whose PolicyExceptions apply; ["*"] for all.
 exceptionNamespaces: []
-# Apply a PolicyException in any other namespace to that namespace, for policies that allow it.
+# Let a PolicyException outside exceptionNamespaces exempt objects in its own namespace, if the policy allows that.
 selfServiceExceptions: false
 # Take over a Kyverno installation: read the ConfigMap kyverno/kyverno, use Kyverno's webhook names, and bind the ClusterRole `view`.
 kyvernoCompat: false
-# That ConfigMap as NAMESPACE/NAME. If empty, kyverno/kyverno. The controllers of Portcullis wait while Kyverno's controllers run in that namespace.
+# Kyverno's ConfigMap, as NAMESPACE/NAME. If empty, kyverno/kyverno. The controllers of Portcullis wait while Kyverno's controllers run in that namespace.
 kyvernoConfig: ""
-# The data of that ConfigMap. If not empty, the release has a ConfigMap of its own with it, and Kyverno's is not read.
+# Settings in the format of Kyverno's ConfigMap. If not empty, Portcullis reads them from a ConfigMap of its own, and ignores Kyverno's.
 kyvernoSettings: {}
 # Whether the controllers delete and overwrite objects only where Kyverno would (docs/holds.md). If null, it follows kyvernoCompat.
 # The last step of a migration sets it to false. Exemptions, permissions, webhook names and existing holds then stay.
@@ -53,8 +53,8 @@ registry:
   enabled: true
   hosts: [] # if not empty, the only hosts that may be contacted: [registry.example.com, "*.example.net"]
   pullSecrets: [] # pull secrets for all policies, as NAME in the release namespace or NAMESPACE/NAME
-  secrets: [] # pull secrets and public keys that policies name. The chart grants the RBAC for both lists
-  secretNamespace: "" # the namespace of names without a namespace; if empty, the release namespace
+  secrets: [] # pull secrets and public keys that policies name. The chart lets Portcullis read these Secrets and `pullSecrets`
+  secretNamespace: "" # the namespace of Secrets that are named without one; if empty, the release namespace
   providers: [] # cloud identities to log in with: amazon, azure, github, google
   allowInsecure: false # fall back to plain HTTP
   cacheTTL: "" # how long a verified digest is remembered; if empty, 60m
@@ -66,14 +66,14 @@ registry:
 allowKMS: []
 # Hosts that apiCall.service and CEL http may call: [inventory.tools.svc:8443].
 allowHTTP: []
-# Let namespaced policies call those hosts too.
+# Let namespaced policies call the hosts in allowHTTP.
 allowHTTPInNamespacedPolicies: false
 
 # With the generate controller, only the controllers and a policy's editors may add or change the generate.kyverno.io labels of its rules.
 protectGenerationLabels: true
 
 # Each controller is off, and has no RBAC, unless it is enabled here. `rules` are RBAC rules for the resources that your policies touch.
-# controller-rbac.yaml lists what else it is granted.
+# controller-rbac.yaml lists each controller's other permissions.
 controllers:
   reports: {enabled: false, rules: []} # scan in the background and write reports. Verbs: get, list, watch
   events: {enabled: false} # write Events
@@ -86,13 +86,13 @@ controllers:
   deletionGracePeriod: ""
   # Kyverno's namespace. The UpdateRequests that it has left pending there are run and deleted.
   updateRequestsFrom: ""
-  # The controllers only collect triggers, as during a cut-over from Kyverno. A change restarts the Pods.
+  # Pause the controllers, so that their work waits, as during a cut-over from Kyverno. A change restarts the Pods.
   paused: false
   deployment:
     # Run the controllers in a Deployment and service account of their own, so that the webhook's Pods cannot change your resources.
     enabled: false
-    replicas: 1 # the replicas of that Deployment; one of them leads
-    resources: {} # if empty, `resources`
+    replicas: 1 # the number of controller replicas; one of them leads
+    resources: {} # the controllers' requests and limits; if empty, the top-level `resources`
 
 scan:
   # Create the template of an Indexed Job that runs `portcullis scan` in shards: `kubectl create job --from=cronjob/portcullis-scan NAME`.
@@ -102,7 +102,7 @@ scan:
   parallelism: 0 # how many shards run at once; if 0, all
   arguments: [] # more flags for `portcullis scan`
   rules: [] # RBAC for resources that the ClusterRole `view` does not cover
-  resources: {} # if empty, `resources`
+  resources: {} # each shard's requests and limits; if empty, the top-level `resources`
 
 # Let the ClusterRole `view` read reports and namespaced policies, and `admin` write those policies.
 userRoles: false
@@ -111,12 +111,12 @@ extraBindings: [] # Example: [{name: admin, roleRef: {kind: ClusterRole, name: a
 
 # Namespaces whose requests are admitted without evaluation. kube-system, kube-node-lease and the release namespace are always excluded.
 excludeNamespaces: []
-# On OpenShift, also the namespaces of its networking, DNS and control plane, which must be able to start while Portcullis is down.
+# On OpenShift, also exclude the namespaces of its networking, DNS and control plane, which must be able to start while Portcullis is down.
 excludeOpenShiftNamespaces: true
 excludeGroups: [] # groups whose requests are admitted without evaluation; wildcards are allowed
-excludeUsernames: [] # the same for users
-excludeRoles: [] # the same for holders of Roles, as NAMESPACE:NAME
-excludeClusterRoles: [] # the same for holders of ClusterRoles
+excludeUsernames: [] # like excludeGroups, for users
+excludeRoles: [] # like excludeGroups, for holders of Roles, as NAMESPACE:NAME
+excludeClusterRoles: [] # like excludeGroups, for holders of ClusterRoles
 resourceFilters: [] # objects that are admitted without evaluation, as [kind,namespace,name]: ["[Event,*,*]", "[Secret,default,token-*]"]
 
 # More flags for `portcullis serve`.
@@ -127,10 +127,10 @@ extraVolumeMounts: [] # more mounts of the container
 
 # A Secret with tls.crt, tls.key and ca.crt for the Service, for example from cert-manager. If empty, the server issues and renews its own.
 tlsSecret: ""
-# The CA of the API server's client certificate, in PEM: `--set-file clientCA=ca.crt`. If it is set, no other client gets a review answered.
+# The CA of the API server's client certificate, in PEM: `--set-file clientCA=ca.crt`. If it is set, the webhook refuses reviews from other clients.
 # Configure the API server first, or it cannot call the webhook.
 clientCA: ""
-# The common name in that certificate. If empty, kube-apiserver.
+# The common name in the API server's client certificate. If empty, kube-apiserver.
 clientName: ""
 
 resources:
@@ -145,15 +145,15 @@ affinity: {} # the Pods' affinity
 topologySpreadConstraints: [] # if empty, replicas prefer different nodes and zones
 priorityClassName: system-cluster-critical # the Pods' priority class
 resourceQuota:
-  # Create a ResourceQuota for that class, if it is a system class. It limits nothing. Without one, GKE creates no Pods.
+  # Create a ResourceQuota for priorityClassName, if that is a system class. It limits nothing. Without one, GKE creates no Pods.
   enabled: true
 flowSchema:
   # Create a FlowSchema and a priority level, so that lookups do not queue in the API server behind the requests that wait for them.
   enabled: true
 
-# If not empty, it replaces the default, which meets the restricted Pod Security Standard as user 65532.
+# Replaces the Pods' default security context, which meets the restricted Pod Security Standard as user 65532.
 podSecurityContext: {}
-securityContext: {} # the same for the container
+securityContext: {} # replaces the container's default security context
 
 commonLabels: {} # more labels of the chart's objects
 podLabels: {} # more labels of the Pods
@@ -161,7 +161,7 @@ podAnnotations: {} # annotations of the Pods
 serviceAccount:
   annotations: {} # annotations of the service account, such as for a cloud identity
 
-# For clusters whose API server cannot reach the Pod network. Each replica, up to `maxReplicas`, then needs a node of its own.
+# Use the host network, if the API server cannot reach the Pod network. Each replica, up to `maxReplicas`, then needs a node of its own.
 hostNetwork: false
 containerPort: 9443 # the port of the webhook and the metrics
 service:
@@ -175,7 +175,7 @@ networkPolicy:
   # The ports of the API server's endpoints: `kubectl get endpointslice kubernetes -n default`
   apiServerPorts: [443, 6443, 8443]
   ingressFrom: [] # peers that may connect, including the API server and Prometheus; if empty, all
-  extraEgress: [] # more egress rules. They name the target port of a Service
+  extraEgress: [] # more egress rules. To allow a Service, name its targetPort
 
 serviceMonitor:
   enabled: false # create monitors for the Prometheus Operator
@@ -191,6 +191,6 @@ prometheusRule:
   extraRules: [] # your own rules
 grafanaDashboard:
   enabled: false # create a ConfigMap with dashboard.json, for the sidecar of Grafana's chart
-  namespace: "" # if empty, the release namespace
-  labels: {} # if empty, grafana_dashboard: "1"
+  namespace: "" # the ConfigMap's namespace; if empty, the release namespace
+  labels: {} # the ConfigMap's labels; if empty, grafana_dashboard: "1"
   annotations: {} # annotations of that ConfigMap

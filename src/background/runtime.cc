@@ -419,9 +419,10 @@ void Runtime::AddMetrics(telemetry::MetricsText& out) const {
              static_cast<double>(heartbeats_.load()));
   out.Single("portcullis_controller_paused", "gauge", "1 if the controllers are paused.",
              env_.shows_pause ? 1 : 0);
-  out.Single("portcullis_controller_journal_usage_ratio", "gauge",
-             "How full the fullest Secret for recorded requests or kept triggers is, from 0 to 1.",
-             env_.journal_usage);
+  out.Single(
+      "portcullis_controller_journal_usage_ratio", "gauge",
+      "Usage of the fullest Secret that stores the controllers' unfinished work, from 0 to 1.",
+      env_.journal_usage);
   env_.policy_metrics.AddTo(out);
   env_.violations.AddTo(out);
   out.Single("portcullis_controller_queued", "gauge",

@@ -111,9 +111,10 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
   out.Begin("portcullis_build_info", "gauge", "Always 1, with the label version.");
   out.Sample({{"version", PORTCULLIS_VERSION}}, 1);
   if (state.is_webhook) {
-    out.Single("portcullis_webhook_ready", "gauge",
-               "1 if this replica is ready for requests. The controllers' own Pods lack it.",
-               WhyNotReady(state, generation) == nullptr ? 1 : 0);
+    out.Single(
+        "portcullis_webhook_ready", "gauge",
+        "1 if this replica is ready for requests. The controllers' own Pods lack this metric.",
+        WhyNotReady(state, generation) == nullptr ? 1 : 0);
   }
   out.AddLoops(state.loops);
   out.Single("portcullis_exempt_requests_total", "counter",
@@ -147,7 +148,8 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
                static_cast<double>(generation->counters.size()));
     out.Begin(
         "portcullis_broken_policies", "gauge",
-        "Invalid policies, by what applies instead: old_version, refusal, namesake or nothing.");
+        "Invalid policies, by what applies instead: the last valid version (old_version), denial "
+        "of matching requests (refusal), another policy of that name (namesake), or nothing.");
     for (const auto& [instead, label] :
          {std::pair{BrokenPolicy::Instead::kOldVersion, "old_version"},
           std::pair{BrokenPolicy::Instead::kRefusal, "refusal"},
@@ -161,8 +163,8 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
                "Generate, mutate-existing and cleanup policies whose controller is off.",
                static_cast<double>(generation->idle.size()));
     out.Single("portcullis_unreachable_policies", "gauge",
-               "Policies that no admission request can reach, or none for a resource whose named "
-               "versions are gone.",
+               "Policies that no admission request can reach, or that name only removed API "
+               "versions of a resource.",
                static_cast<double>(UnreachablePolicies(*generation).size()));
     out.Single("portcullis_unreadable_resources", "gauge",
                "Resources that policies need but the server cannot read.",
@@ -182,7 +184,7 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
   if (const controllers::RegistrationStatus& registration = state.registration;
       registration.wanted) {
     out.Single("portcullis_registration_leader", "gauge",
-               "1: this replica writes the webhook configurations.", registration.leads ? 1 : 0);
+               "1 if this replica writes the webhook configurations.", registration.leads ? 1 : 0);
     out.Single("portcullis_registration_problems", "gauge",
                "Errors reconciling the webhooks or certificate; see the log.",
                static_cast<double>(registration.troubles.count()));

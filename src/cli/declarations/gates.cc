@@ -83,7 +83,7 @@ void AddPolicyResults(Command& command, Parsed& parsed) {
   failure
       .Add("--strict", &args.strict,
            "exit 3 on unchecked input and on warnings, such as a policy that matched nothing. "
-           "Skipped files that are no manifests do not count")
+           "Skipped files that are not manifests do not count")
       .Key("strict", ConfigType::kOn, "Exit 3 on warnings (default false).");
   failure.Add("--allow-empty", &args.allow_empty, "succeed when there is nothing to evaluate")
       .Key("allowEmpty", ConfigType::kOn, "Succeed when nothing was checked (default false).");
@@ -130,7 +130,7 @@ void AddBaseline(Command& command, Args& args) {
                 MemberOf<&Options::apply, &pipeline::ApplyOptions::baseline>,
                 "file of known findings, unchecked inputs and warnings")
       .Key("baseline", ConfigType::kPath, "File of known findings to suppress.");
-  flags.Add("--update-baseline", &apply.update_baseline, "write the current ones to the baseline");
+  flags.Add("--update-baseline", &apply.update_baseline, "record current problems in the baseline");
   flags
       .Add("--allow-ignores", &apply.allow_ignores,
            "honour ignore comments and annotations in manifests")
@@ -165,7 +165,7 @@ void AddRepository(Command& command, Parsed& parsed, ConfigUse use) {
       .Key("failOn", ConfigType::kTexts, "Classes of unchecked input that exit 3.");
   failure
       .Add("--accept CLASS...", &args.apply.accept,
-           "with --strict: allow these of the same classes")
+           "with --strict: allow these classes of unchecked input")
       .Key("accept", ConfigType::kTexts, "Classes of unchecked input that strict allows.")
       .choices = classes;
   AddServerSide(command.Group(kRequestsGroup), args);
@@ -193,7 +193,7 @@ void DeclareApply(Command& program, Parsed& parsed) {
        .statuses =
            {"no result is fail or error", "a result is fail or error",
             "invalid usage, input or output (valid inputs are still evaluated, and 2 wins over 1)",
-            "no policy matched a resource, or --strict or --fail-on met a warning"},
+            "no policy matched a resource, or a warning fails --strict or --fail-on"},
        .examples = {"portcullis apply policies/ -r deploy/",
                     "helm template web | portcullis apply policies/ -r -"},
        .common = {"--resource", "--pss", "--exception", "--render", "--output", "--why", "--strict",
@@ -211,7 +211,7 @@ void DeclareApply(Command& program, Parsed& parsed) {
   inputs.AddInput("--envoy-payload PATH...", args, MemberOf<&Options::envoy_payloads>,
                   "requests for policies in Envoy mode");
   AddValidate(command.Group(kRequestsGroup), parsed,
-              "objects that the API server would reject get a warning, fail, or are not noticed");
+              "how to treat objects that the API server would reject: warn, fail or ignore");
   AddPolicyResults(command, parsed);
   AddCheckPods(command.Group(kFailureGroup), args,
                "fail a workload whose Pods would be rejected, instead of warning of it");
@@ -269,7 +269,7 @@ void DeclareValidate(Command& program, Parsed& parsed) {
        .run = RunGate,
        .statuses = {"no object is invalid", "an object is invalid",
                     "invalid usage, or an input cannot be read",
-                    "nothing could be validated, or --strict or --fail-on met a warning"},
+                    "nothing could be validated, or a warning fails --strict or --fail-on"},
        .examples = {"portcullis validate deploy/ --kubernetes-version 1.34",
                     "portcullis validate . --render --strict"},
        .common = {"--crd", "--schemas", "--kubernetes-version", "--render", "--output", "--strict",
@@ -292,7 +292,7 @@ void DeclareValidate(Command& program, Parsed& parsed) {
   const FlagGroup failure = command.Group(kFailureGroup);
   failure.Add("--strict", &args.strict,
               "exit 3 on unchecked input and on warnings, such as a kind without a schema. Skipped "
-              "files that are no manifests do not count");
+              "files that are not manifests do not count");
   failure.Add("--allow-empty", &args.allow_empty, "exit 0 when nothing could be validated");
   AddSearch(command, args);
   AddRepository(command, parsed, ConfigUse::kEnvironments);
@@ -320,7 +320,7 @@ void DeclareScan(Command& program, Parsed& parsed) {
                                 "a result is fail or error, --plan found a change, or "
                                 "--compare-reports found a difference",
                                 "invalid usage or input, or a part of the cluster cannot be read",
-                                "no policy matched an object, or --strict met a warning"},
+                                "no policy matched an object, or a warning fails --strict"},
                    .examples = {"portcullis scan policies/ -n shop",
                                 "portcullis scan --pss restricted -o report.html"},
                    .common = {"--pss", "--context", "--namespace", "--selector", "--output",
@@ -342,7 +342,7 @@ void DeclareScan(Command& program, Parsed& parsed) {
   cluster.Add("--shard I/N", set_shard, "evaluate part I of N; I starts at 0");
   cluster
       .Add("--shard-by object|namespace", &args.scan.shard_by,
-           "object splits evenly; namespace also splits the list requests")
+           "by object, shards are even; by namespace, each lists only its own namespaces")
       .Needs("--shard");
   cluster.Add("--kyverno-compat", &args.kyverno_compat,
               "follow the ConfigMap kyverno/kyverno, as serve does with this flag");

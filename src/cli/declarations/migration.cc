@@ -36,8 +36,8 @@ void DeclareMigrateCheck(Command& migrate, Parsed& parsed) {
       {.name = "check",
        .summary = "List what would behave differently for policy files, without a cluster",
        .run = RunMigrateCheck,
-       .statuses = {"nothing needs attention", "something does", "invalid usage or input",
-                    "there are no policies or exceptions"},
+       .statuses = {"nothing needs attention", "a finding needs attention",
+                    "invalid usage or input", "there are no policies or exceptions"},
        .examples = {"portcullis migrate check policies/",
                     "portcullis migrate check charts/policies --render -q"},
        .common = {"--crd", "--quiet", "--render", "--namespace", "--kyverno-namespace",
@@ -68,7 +68,7 @@ void DeclareMigratePlan(Command& migrate, Parsed& parsed) {
       {.name = "plan",
        .summary = "List what would behave differently, and write values and scripts",
        .run = RunMigratePlan,
-       .statuses = {"nothing needs attention", "something does",
+       .statuses = {"nothing needs attention", "a finding needs attention",
                     "something could not be read, or Kyverno is not installed"},
        .examples = {"portcullis migrate plan",
                     "portcullis migrate plan -o migration --image example.com/portcullis:TAG"},
@@ -105,7 +105,7 @@ void DeclareMigrateStatus(Command& migrate, Parsed& parsed) {
       {.name = "status",
        .summary = "Show which engine does what, and whether the next step is safe",
        .run = RunMigrateStatus,
-       .statuses = {"the step is safe", "it is not, or something is wrong",
+       .statuses = {"the step is safe", "the step is unsafe, or something is wrong",
                     "the cluster could not be read"},
        .examples = {"portcullis migrate status",
                     "portcullis migrate status --before enforce --plan migration --wait 5m"},
@@ -174,7 +174,7 @@ void DeclareConvert(Command& program, Parsed& parsed) {
   flags.Add("--attestation-conditions", &convert.checks_one_attestation,
             "also convert conditions on attestations, which then check only one of each type");
   flags.Add("--literal-values", &convert.takes_values_literally,
-            "take * and ? in an object's values for plain characters in AnyIn and its relatives");
+            "treat * and ? in an object's values as plain characters in AnyIn and its relatives");
   flags.Add("-v,--verbose", &args.verbose, "show the notes in full");
   flags.Add("--drafts", &convert.shows_drafts,
             "print the unchecked translation of each declined policy, as a comment");

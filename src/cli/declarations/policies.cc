@@ -42,7 +42,7 @@ void DeclareCheck(Command& program, Parsed& parsed) {
       {.name = "check",
        .summary = "Check policies without evaluating them",
        .run = RunCheck,
-       .statuses = {"no errors", "--strict met a warning",
+       .statuses = {"no errors", "a warning fails --strict",
                     "a policy has an error, or invalid usage",
                     "there are no policies or exceptions"},
        .examples = {"portcullis check policies/", "portcullis check policies/ --strict -o github"},

@@ -58,8 +58,9 @@ void AddServeControllers(Command& command, ServeArgs& serve) {
   flags.Add("--controllers NAME...", &serve.controllers,
             "controllers to run: all, or any of reports, events, generate, mutate-existing, "
             "cleanup, ttl, native-policies (default: none)");
-  flags.Add("--controllers-role both|webhook|worker", &serve.controllers_role,
-            "webhook and worker split the controllers into their own Deployment");
+  flags.Add(
+      "--controllers-role both|webhook|worker", &serve.controllers_role,
+      "if the controllers have their own Deployment, pass worker to it and webhook to the other");
   flags.Add("--pause-controllers", &tuning.paused,
             "the controllers only collect triggers, and write nothing");
   flags.Add("--resync-interval,--backgroundScanInterval DURATION", &serve.resync_interval,
@@ -68,7 +69,7 @@ void AddServeControllers(Command& command, ServeArgs& serve) {
             "how long generated objects stay after their source, rule or policy is missing");
   flags.Add("--protect-generation-labels", &tuning.protects_generation_labels,
             "let only the controllers and a policy's editors set the labels of the objects "
-            "that it generates (on unless =false)");
+            "that it generates (=false turns this off)");
   flags.Add("--controllers-account,--backgroundServiceAccountName USER",
             &tuning.controllers_account,
             "the user that runs the controllers, whose permissions are checked when a policy is "
@@ -110,7 +111,8 @@ void AddServeMigration(FlagGroup flags, Args& args) {
       .Needs("--kyverno-compat");
   flags
       .Add("--kyverno-namespace NAME", &serve.kyverno_namespace,
-           "the controllers wait while Kyverno's run there (default: that of --kyverno-config)")
+           "pause the controllers while Kyverno's controllers run in this namespace (default: that "
+           "of --kyverno-config)")
       .Needs("--kyverno-compat");
   flags.Add("--update-requests-from NAMESPACE", &serve.tuning.update_requests_from,
             "run and delete the UpdateRequests that Kyverno has left pending in this namespace");

@@ -98,7 +98,7 @@ void AddUserInfo(FlagGroup group, Args& args) {
 void AddSelfService(FlagGroup group, Args& args) {
   group
       .Add("--self-service-exceptions", &args.self_service_exceptions,
-           "apply a PolicyException outside --exception-namespace to its own namespace, for "
+           "let PolicyExceptions outside --exception-namespace exempt their own namespace from "
            "policies that allow it")
       .From(Origin::kRevisionInSearch);
 }
@@ -106,8 +106,7 @@ void AddSelfService(FlagGroup group, Args& args) {
 void AddExceptionTrust(FlagGroup group, Args& args, std::string_view more) {
   group
       .Add("--exception-namespace NAMESPACE...", &args.exception_namespaces,
-           "as for serve: the namespaces whose PolicyExceptions apply, * for all, or '' for none" +
-               std::string(more))
+           "namespaces whose PolicyExceptions apply: * for all, or '' for none" + std::string(more))
       .Key("exceptionNamespaces", ConfigType::kTexts,
            "Namespaces whose PolicyExceptions apply, as on the server (default: all).")
       .From(Origin::kRevisionInSearch);
@@ -383,8 +382,9 @@ void AddClusterSelection(Command& command, Args& args) {
   flags.Add("--cluster-policies", &args.scan.cluster_policies,
             "evaluate the cluster's policies in addition to local ones or --pss");
   AddExceptionTrust(command.Group(kInputsGroup), args,
-                    " (default: all in files, and all of a cluster with its policies); generated "
-                    "exceptions are put in the first one");
+                    ". By default, exceptions in files apply, and a cluster's exceptions apply to "
+                    "its own policies. Generated "
+                    "exceptions go into the first namespace");
   flags.Add("--page-size,--batch-size N", &args.scan.page_size, "objects per list request")
       .Range(1, 1'000'000)
       .TakeLast();

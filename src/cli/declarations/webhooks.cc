@@ -54,7 +54,7 @@ void DeclareWebhooksCheck(Command& webhooks, Parsed& parsed) {
       {.name = "check",
        .summary = "Find webhooks that can lock up a cluster, slow it down or never match",
        .run = RunWebhooksCheck,
-       .statuses = {"no risks", "a webhook is a risk, or --strict met a warning",
+       .statuses = {"no risks", "a webhook is a risk, or a warning fails --strict",
                     "invalid usage, or the API server would reject a configuration",
                     "there are no configurations"},
        .examples = {"portcullis webhooks check webhooks.yaml --strict",
