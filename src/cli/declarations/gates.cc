@@ -342,7 +342,7 @@ void DeclareScan(Command& program, Parsed& parsed) {
   cluster.Add("--shard I/N", set_shard, "evaluate part I of N; I starts at 0");
   cluster
       .Add("--shard-by object|namespace", &args.scan.shard_by,
-           "by object, shards are even; by namespace, each lists only its own namespaces")
+           "object gives shards of equal size; with namespace, each lists only its own namespaces")
       .Needs("--shard");
   cluster.Add("--kyverno-compat", &args.kyverno_compat,
               "follow the ConfigMap kyverno/kyverno, as serve does with this flag");

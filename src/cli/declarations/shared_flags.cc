@@ -383,8 +383,7 @@ void AddClusterSelection(Command& command, Args& args) {
             "evaluate the cluster's policies in addition to local ones or --pss");
   AddExceptionTrust(command.Group(kInputsGroup), args,
                     ". By default, exceptions in files apply, and a cluster's exceptions apply to "
-                    "its own policies. Generated "
-                    "exceptions go into the first namespace");
+                    "its own policies. Generated exceptions go into the first namespace");
   flags.Add("--page-size,--batch-size N", &args.scan.page_size, "objects per list request")
       .Range(1, 1'000'000)
       .TakeLast();
