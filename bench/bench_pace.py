@@ -13,7 +13,7 @@ import sys
 
 from large.cluster import Cluster
 from large.engines import Engine, Portcullis
-from large.harness import SceneError, isolation
+from large.harness import SceneError, isolate
 from large.site import Installer, installed
 from pace import kyverno
 from pace.journal import journal
@@ -71,7 +71,7 @@ def play(engine: str, install: Installer, language: str, options: argparse.Names
 
 def main() -> None:
     options = parse_options()
-    isolation.isolate()
+    isolate()
     sys.stdout.reconfigure(line_buffering=True)  # type: ignore[union-attr]
     engines = {"Portcullis": delayed(functools.partial(Portcullis, values=VALUES + options.set))}
     if options.kyverno:

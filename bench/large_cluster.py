@@ -16,7 +16,7 @@ from large import admission_scenes, bounds, controller_scenes, objects
 from large.cluster import Cluster
 from large.cost import Cost
 from large.engines import Kyverno, Portcullis
-from large.harness import SceneError, isolation
+from large.harness import SceneError, isolate
 from large.site import Site, installed
 
 REPORTS = "controllers.reports.enabled=true"
@@ -103,7 +103,7 @@ def play(scene: Scene, teams: int, options: argparse.Namespace) -> list[Cost]:
 
 def main() -> None:
     options = parse_options()
-    isolation.isolate()
+    isolate()
     problems: list[str] = []
     for name in options.scenes:
         scene = SCENES[name]

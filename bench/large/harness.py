@@ -21,6 +21,12 @@ class SceneError(Exception):
     """The scene did not go as intended, so its figures would mean nothing."""
 
 
+def isolate() -> None:
+    """Installs the API server if that is needed, and then starts this program again without a network."""
+    stage.binaries()
+    isolation.isolate()
+
+
 def require(condition: object, problem: str) -> None:
     if not condition:
         raise SceneError(problem)
