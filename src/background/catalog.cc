@@ -176,6 +176,16 @@ void ReadFilters(const Value& rule, TriggerRule& out) {
   };
 }
 
+// Returns the hash of the rule without its `generate`. A classic rule with several targets keeps
+// that part, because a `foreach` has preconditions of its own.
+std::uint64_t ConditionsDigest(const policy::FollowUp& follow_up, const TriggerRule& rule) {
+  if (!rule.is_cel() && !rule.has_one_target) return HashOf(follow_up.definition);
+  base::Arena arena;
+  const doc::Path generate = rule.is_cel() ? doc::Path{"generate"} : doc::Path{0, "generate"};
+  return HashOf(
+      doc::RemoveAt(arena, follow_up.definition, generate).value_or(follow_up.definition));
+}
+
 // Builds the TriggerRule for one generate or mutate-existing rule. `reads` says which inputs the
 // whole policy reads. For a classic rule, the rule's own reads are used instead.
 TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& document,
@@ -197,6 +207,7 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
     out.reads_clock = reads.clock;
   }
   out.match_digest = static_cast<std::int64_t>(HashOf(follow_up.match));
+  out.conditions_digest = ConditionsDigest(follow_up, out);
   out.could_follow_watch = out.follows_watch();
   if (kind.has_rules) ReadFilters(follow_up.written, out);
   out.is_unlisted = IsUnlistedInKyverno(kind, MapAt(document, "spec"));

@@ -92,6 +92,9 @@ struct TriggerRule : policy::FollowUpRule {
   // does not store this hash.
   std::uint64_t values_digest = 0;
   std::int64_t match_digest = 0;
+  // The hash of all parts of the rule that can decide whether it applies to a trigger. The journal
+  // does not store this hash.
+  std::uint64_t conditions_digest = 0;
   // A hash of the kind, name and clone source in the `generate` block of a classic rule.
   std::int64_t target_digest = 0;
   // A hash of the classic exceptions that name the rule's policy.

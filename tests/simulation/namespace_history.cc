@@ -126,7 +126,7 @@ std::string NamespaceActor::TenantPolicy() {
   const std::string access =
       Fill(R"("apiVersion":"rbac.authorization.k8s.io/v1","kind":"RoleBinding",
       %1,"name":"access","data":{%2})",
-           {kPlace, BindingFor("tenant")});
+           {kPlace, BindingFor("tenant-" + revision_)});
   const std::string pull = Fill(R"("apiVersion":"v1","kind":"Secret",%1,"name":"pull",
       "clone":{"namespace":"vault","name":"pull"})",
                                 {kPlace});
@@ -150,7 +150,7 @@ void NamespaceActor::GenerateAsKyverno(unsigned number) {
         "background-controller");
   };
   generate("ConfigMap", "deny", Fill(R"("data":{"v":"%1"})", {revision_}));
-  generate("RoleBinding", "access", BindingFor("tenant"));
+  generate("RoleBinding", "access", BindingFor("tenant-" + revision_));
 }
 
 void NamespaceActor::Label(unsigned number, const std::string& key, const std::string& json) {

@@ -30,7 +30,7 @@ enum class NamespaceAction : std::uint8_t {
   kDeleteDeny,
   kCopyDeny,  // a user copies it with its labels, and sometimes with its managedFields
   kRotate,
-  kEditPolicy,  // changes the content of `deny`
+  kEditPolicy,  // changes the content of `deny` and `access`
   kDelayWrites,
   kStopReplicas,  // until one of the next steps starts them again
   kFault,

@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "change_history.h"
 #include "example.h"
 #include "model.h"
 
@@ -89,6 +90,55 @@ void DeletionsDoNotWaitForEachOther() {
   for (const int trigger : {0, 1}) Expect(e.ValueOf("data", trigger) == "gone");
 }
 
+// The policy is edited, and the trigger is updated before the pass that follows the edit has run.
+void AnEditDelaysARevocationOnlyIfItMayBeTheCause() {
+  struct Case {
+    std::string_view excluded;  // the value of the label `v` that the edited policy does not match
+    std::string_view users;     // those who get a binding after the edit, in CEL
+    std::string_view label;     // the new value of the trigger's label `v`
+    bool is_revoked_at_once = false;
+  };
+  const auto policy = [](std::string_view excluded, std::string_view users) {
+    return Fill(R"x({"apiVersion":"policies.kyverno.io/v1","kind":"GeneratingPolicy",
+      "metadata":{"name":"access"},"spec":{"evaluation":{"synchronize":{"enabled":true}},
+      "matchConstraints":{"resourceRules":[{"apiGroups":["apps"],"apiVersions":["v1"],
+        "resources":["deployments"],"operations":["CREATE","UPDATE"]}]},
+      "matchConditions":[{"name":"c","expression":"object.metadata.labels.v != '%1'"}],
+      "generate":[{"expression":"generator.Apply('shop', %2.map(user, {'kind': dyn('RoleBinding'),)x"
+                R"x( 'apiVersion': dyn('rbac.authorization.k8s.io/v1'),)x"
+                R"x( 'metadata': dyn({'name': object.metadata.name + '-' + user})}))"}]}})x",
+                {excluded, users});
+  };
+  for (const Case& one :
+       {Case{"out", "['ann', 'bob']", "out", true}, Case{"other", "['ann']", "other", false},
+        Case{"out", "['ann'].filter(user, false)", "other", false}}) {
+    Cluster cluster(1, {}, QuietLog());
+    ServeBindingsAndClaims(cluster.server());
+    const auto has_binding = [&] {
+      return !cluster.server().Find("rolebindings/shop/web-ann").is_null();
+    };
+    cluster.Create(R"({"kind":"Namespace","metadata":{"name":"shop"}})");
+    cluster.Create(policy("out", "['ann']"));
+    cluster.StartReplicas();
+    cluster.RunFor(kUntilListed);
+    cluster.Create(R"({"kind":"Deployment",
+        "metadata":{"namespace":"shop","name":"web","labels":{"v":"in"}}})");
+    cluster.RunFor(kUntilListed);
+    cluster.Pause(true);
+    cluster.RunFor(kUntilListed);
+    cluster.Patch("generatingpolicies//access", policy(one.excluded, one.users));
+    cluster.RunFor(kUntilListed);
+    cluster.Patch("deployments/shop/web",
+                  Fill(R"({"metadata":{"labels":{"v":"%1"}}})", {one.label}));
+    Expect(has_binding());
+    cluster.Pause(false);
+    cluster.RunFor(kGracePeriod / 2);
+    Expect(has_binding() != one.is_revoked_at_once);
+    cluster.RunFor(kGracePeriod);
+    Expect(!has_binding());
+  }
+}
+
 void ADeletionDoesNotMutateANamesake() {
   Example e;
   e.BeginAsGiven({});
@@ -150,6 +200,7 @@ void RunWaitingExamples() {
   }
   ARejectedUpdateIsNotCreditedWithAScaling();
   DeletionsDoNotWaitForEachOther();
+  AnEditDelaysARevocationOnlyIfItMayBeTheCause();
   ADeletionDoesNotMutateANamesake();
   for (const Form form : {Form::kClassic, Form::kCel})
     ATriggerThatGoesInTheFirstPauseTakesItsObject(form);

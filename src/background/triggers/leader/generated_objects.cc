@@ -298,6 +298,7 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
     known->is_confirmed = true;
     known->confirmed_incarnation = object.confirmed_incarnation;
     known->confirmed_digest = object.confirmed_digest;
+    known->confirmed_conditions = object.confirmed_conditions;
     known->left_because.reset();
     known->is_dropped = known->is_kept = false;
     known->was_clone = known->was_clone && object.was_clone;

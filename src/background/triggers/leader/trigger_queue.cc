@@ -242,6 +242,8 @@ void TriggerQueue::OnRunEnded(const TriggerJob& run, const controllers::WorkQueu
       NoteLostTrigger(*item.rule, run.uid);
     Learn(run, run.tasks[number], outcome);
     NoteWaitingDeletions(outcome, item);
+    if (item.is_searched && item.urgency == controllers::Urgency::kRevocation)
+      searches_.StartWithin(0);
     // A conflict or a lost response is routine, so the item keeps its urgency for this many
     // retries, and deletions go on waiting for it.
     constexpr unsigned kRetriesInTurn = 3;

@@ -54,7 +54,7 @@ struct TriggerSearch {
   // The older triggers in `queued` that still have one of their first few attempts ahead of them.
   std::set<std::string> older_queued;
   // True if the deletion of an RBAC object waits for the older triggers. They are then queued with
-  // a higher urgency, so that routine work cannot delay the end of the access for long.
+  // the urgency of that deletion, so that routine work cannot delay the end of the access.
   bool delays_revocation = false;
   // True while some trigger of the search still has one of its first few attempts ahead of it.
   bool is_running = false;

@@ -122,7 +122,7 @@ void TriggerQueue::Advance(const std::shared_ptr<const ActiveRule>& rule, Trigge
     if (is_older) --search.older_unqueued;
     if (parts_.triggers.Find(uid) == nullptr) continue;
     Item item{.rule = rule, .causes = kResync, .is_searched = true};
-    if (is_older && search.delays_revocation) item.urgency = controllers::Urgency::kRepair;
+    if (is_older && search.delays_revocation) item.urgency = controllers::Urgency::kRevocation;
     Add(uid, {}, std::move(item));
     if (is_older) search.older_queued.insert(uid);
     search.queued.insert(uid);

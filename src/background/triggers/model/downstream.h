@@ -123,6 +123,8 @@ struct Downstream {
   unsigned confirmed_incarnation = 0;
   // The digest of the rule's text when it last generated the object.
   std::int64_t confirmed_digest = 0;
+  // The rule's `conditions_digest` at that time.
+  std::uint64_t confirmed_conditions = 0;
   // This leader saw the policy deleted and created again. The object was due to be deleted with the
   // old policy, and the new one has not generated it.
   bool is_of_deleted_policy = false;

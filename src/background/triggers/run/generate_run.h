@@ -183,6 +183,9 @@ class GenerateRun final : public RuleEvaluation {
   // RBAC object, although no event has reported such a change.
   bool IsRevokedWithoutEvent(const Situation& situation, const Downstream& known,
                              const Value& live) const;
+  // Returns true if the trigger of an RBAC object has stopped matching the same conditions under
+  // which the rule last generated the object. No edit of the rule can then be the cause.
+  bool IsRevokedByTrigger(const Situation& situation, const Downstream& known) const;
   // Returns whether the rule has read a Namespace that changed after the object was last written.
   bool HasNewerNamespace(const Value& downstream) const;
   base::Result<void> CarryOut(const Decision& decision, const Downstream& known, const Value& live);

@@ -188,6 +188,8 @@ base::Result<void> GenerateRun::SettleObject(Situation of_run, const Downstream&
     if (of_run.result == Result::kNoMatch) situation.result = Result::kNoMatchByNamespace;
     if (of_run.result == Result::kNoMatchByTime) situation.result = Result::kNoMatchByLookup;
   }
+  const bool is_revoked_by_trigger = IsRevokedByTrigger(situation, known);
+  if (is_revoked_by_trigger) situation.rule_change = Situation::RuleChange::kNone;
   Decision decision = Decide(situation);
   if (decision.action == Action::kDeleteAfterGrace &&
       IsRevokedWithoutEvent(situation, known, live)) {
@@ -198,7 +200,8 @@ base::Result<void> GenerateRun::SettleObject(Situation of_run, const Downstream&
   // result of that edit. An update of the trigger can run before the pass that follows the edit.
   const bool is_of_earlier_version = has_newer_rule || (known.is_confirmed && !is_dropped &&
                                                         !rule_.WorksAs(known.confirmed_digest));
-  if (is_of_earlier_version && decision == Decision{Action::kDelete, Reason::kTriggerUnmatched}) {
+  if (is_of_earlier_version && !is_revoked_by_trigger &&
+      decision == Decision{Action::kDelete, Reason::kTriggerUnmatched}) {
     situation.rule_change = Situation::RuleChange::kEdited;
     decision = Decide(situation);
   }
@@ -293,6 +296,13 @@ void GenerateRun::NoteApparentCopy(Situation situation, const Downstream& known,
   if (!was_listed && writer_.log != nullptr)
     writer_.log->Write(telemetry::Level::kWarning, kCopyMessage,
                        {{"object", known.ref.Describe()}, {"policy", rule_.policy->Describe()}});
+}
+
+bool GenerateRun::IsRevokedByTrigger(const Situation& situation, const Downstream& known) const {
+  return IsRbac(*known.ref.resource) && situation.IsByTrigger() &&
+         situation.result == Result::kNoMatch && known.is_confirmed &&
+         known.confirmed_incarnation == task_.migration.incarnation &&
+         known.confirmed_conditions == rule_.conditions_digest;
 }
 
 // An update that only removes fields, such as a label, leaves no time in managedFields. So a new

@@ -29,6 +29,7 @@ RuleOutcome RunRule(Writer writer, const PolicyView& view, const RuleTask& task,
   for (Downstream& generated : out.objects) {
     generated.confirmed_incarnation = task.migration.incarnation;
     generated.confirmed_digest = task.rule->digest;
+    generated.confirmed_conditions = task.rule->conditions_digest;
   }
   out.has_trigger = !object.is_null();
   if (!out.error) return out;
