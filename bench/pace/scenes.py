@@ -4,6 +4,7 @@ import contextlib
 import dataclasses
 import os
 import statistics
+import sys
 import time
 from collections.abc import Callable
 
@@ -13,7 +14,7 @@ from large.site import Site
 
 from . import policies
 from .history import Change, Test, revision_of
-from .tenants import Tenants, create_at_once, require_running
+from .tenants import EngineEndedError, Tenants, create_at_once, require_running
 
 READS = ("get", "list")
 
@@ -102,7 +103,18 @@ class Backlog:
         took = f"took {answer.seen - one.began:.1f} s" if answer else "has NOT happened"
         return f"the {one.name} {took}, after {first} of {len(waiting)} waiting tenants"
 
-    def play(self) -> bool:
+    def play(self, cause: Callable[[], object]) -> bool:
+        """Calls `cause`, and follows the backlog that it makes."""
+        try:
+            cause()
+            return self.follow()
+        except EngineEndedError as error:
+            served = len(self.tenants.names) - len(self.waiting())
+            print(f"    THE ENGINE EXITED after {time.monotonic() - self.began:.0f} s: {served} tenants are served")
+            print(error, file=sys.stderr)
+            return False
+
+    def follow(self) -> bool:
         """A repair becomes due after a tenth of the backlog, and a revocation after a fifth."""
         disturbances: list[Disturbance] = []
         for share, disturb in ((0.1, self.repair), (0.2, self.revoke)):
@@ -144,8 +156,7 @@ def burst(tenants: Tenants) -> bool:
     """Twenty clients create all Namespaces."""
     tenants.names = [f"team-{number:05}" for number in range(tenants.count)]
     backlog = Backlog(tenants, tenants.history.completion)
-    create_at_once(tenants.site, [policies.tenant(name) for name in tenants.names])
-    return backlog.play()
+    return backlog.play(lambda: create_at_once(tenants.site, [policies.tenant(name) for name in tenants.names]))
 
 
 def spread(tenants: Tenants, changed: Json, member: str, kind: str, wanted: Json) -> bool:
@@ -156,8 +167,7 @@ def spread(tenants: Tenants, changed: Json, member: str, kind: str, wanted: Json
 
     tenants.restore()
     backlog = Backlog(tenants, lambda name: tenants.history.first(kind, name, is_current))
-    tenants.patch(changed, {member: changed[member]})
-    return backlog.play()
+    return backlog.play(lambda: tenants.patch(changed, {member: changed[member]}))
 
 
 def edit(tenants: Tenants) -> bool:

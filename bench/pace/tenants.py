@@ -15,11 +15,15 @@ from .kyverno import KyvernoRelease
 CLIENTS = 20
 
 
+class EngineEndedError(SceneError):
+    """A process of the engine has exited, for example because it has lost its Lease."""
+
+
 def require_running(site: Site) -> None:
     """Nothing restarts a process here, so an engine that has ended must not count as a slow one."""
     for replica in site.replicas:
         if (status := replica.process.poll()) is not None:
-            raise SceneError(f"a process of the engine has ended with {status}: {replica.log.read_text()[-4000:]}")
+            raise EngineEndedError(f"a process has ended with {status}: {replica.log.read_text()[-4000:]}")
 
 
 def create_at_once(site: Site, documents: list[Json]) -> None:
@@ -45,12 +49,12 @@ class Tenants:
         self.site.start()
         if isinstance(self.site.engine, KyvernoRelease):
             self.site.replicas.append(self.site.engine.start_background_controller())
-        self.site.settle(self.limit)
+        self.site.settle()
         [tenant] = self.site.create(policies.tenant(probe))
         for attempt in range(12):
             try:
                 wait(lambda: self.history.completion(probe), "the objects of the first tenant", 10, 0.1)
-                return self.site.settle(self.limit)
+                return self.site.settle()
             except SceneError:
                 if self.history.completion(probe):
                     raise
