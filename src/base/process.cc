@@ -43,16 +43,18 @@ class Pipe {
   bool ok_ = false;
 };
 
-// Reads the program's standard output and standard error until it has closed both. They are read
-// together, because the program would block if either pipe filled up. Returns false if the deadline
-// passed.
-bool ReadBoth(const Pipe& out, std::string& out_text, const Pipe& err, std::string& err_text,
+bool IsPastDeadline(const ProgramOptions& options) {
+  return options.deadline && std::chrono::steady_clock::now() >= *options.deadline;
+}
+
+// Reads the program's standard output and standard error until it has closed both, or until the
+// deadline. They are read together, because the program would block if either pipe filled up.
+void ReadBoth(const Pipe& out, std::string& out_text, const Pipe& err, std::string& err_text,
               const ProgramOptions& options) {
   std::array<pollfd, 2> open = {{{out.reader(), POLLIN, 0}, {err.reader(), POLLIN, 0}}};
   std::array<std::string*, 2> texts = {&out_text, &err_text};
   std::vector<char> buffer(std::size_t{1} << 16);
-  while (open[0].fd >= 0 || open[1].fd >= 0) {
-    if (options.deadline && std::chrono::steady_clock::now() >= *options.deadline) return false;
+  while ((open[0].fd >= 0 || open[1].fd >= 0) && !IsPastDeadline(options)) {
     if (::poll(open.data(), open.size(), options.deadline ? 50 : -1) < 0 && errno != EINTR) break;
     for (std::size_t i = 0; i < open.size(); ++i) {
       if (open[i].fd < 0 || open[i].revents == 0) continue;
@@ -64,7 +66,22 @@ bool ReadBoth(const Pipe& out, std::string& out_text, const Pipe& err, std::stri
       }
     }
   }
-  return true;
+}
+
+// Waits for the program to end, and kills it at the deadline. Returns its status as waitpid gives
+// it.
+int WaitForExit(pid_t child, const ProgramOptions& options) {
+  constexpr int kPollMilliseconds = 2;
+  for (int flags = options.deadline ? WNOHANG : 0;;) {
+    if (IsPastDeadline(options)) {
+      ::kill(child, SIGKILL);
+      flags = 0;
+    }
+    int status = 0;
+    const pid_t ended = ::waitpid(child, &status, flags);
+    if (ended == child || (ended < 0 && errno != EINTR)) return status;
+    ::poll(nullptr, 0, kPollMilliseconds);
+  }
 }
 
 // Adds the variables of this process that `environment` does not set.
@@ -118,10 +135,8 @@ Result<ProgramRun> RunProgram(const std::vector<std::string>& words,
   out.CloseWriter();
   err.CloseWriter();
   ProgramRun run;
-  if (!ReadBoth(out, run.output, err, run.errors, options)) ::kill(child, SIGKILL);
-  int status = 0;
-  while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
-  }
+  ReadBoth(out, run.output, err, run.errors, options);
+  const int status = WaitForExit(child, options);
   if (WIFEXITED(status)) run.exit_status = WEXITSTATUS(status);
   return run;
 }

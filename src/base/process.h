@@ -16,7 +16,7 @@ namespace portcullis::base {
 
 struct ProgramOptions {
   std::string input = {};  // standard input, at most 4 KiB
-  // The program is killed if its standard output or standard error is still open at this time.
+  // The program is killed if it is still running at this time.
   std::optional<std::chrono::steady_clock::time_point> deadline = {};
   // Returns true if the program inherits the given NAME=VALUE entry of this process's environment.
   // If the pointer is null, the program inherits all variables.
