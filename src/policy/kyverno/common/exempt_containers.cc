@@ -13,6 +13,7 @@
 #include "base/join.h"
 #include "base/text.h"
 #include "base/work_meter.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "pattern/anchor.h"
@@ -447,14 +448,16 @@ bool IsUnchanged(const Value& now, const Value& before) {
     const Value* right = doc::Member(b, name);
     return left == nullptr || right == nullptr ? left == right : doc::DataEqual(*left, *right);
   };
-  for (const doc::MapEntry& entry : now.as_map()) {
-    const std::string_view name = entry.key.as_string();
-    if (name != "metadata" && name != "status" && !equal(now, before, name)) return false;
+  for (const Value& version : {now, before}) {
+    if (!version.is_map()) return false;
+    for (const doc::MapEntry& entry : version.as_map()) {
+      const std::string_view name = entry.key.as_string();
+      if (name != "metadata" && name != "status" && !equal(now, before, name)) return false;
+    }
   }
-  const Value* metadata = doc::Member(now, "metadata");
-  const Value* old = doc::Member(before, "metadata");
-  return metadata == nullptr || old == nullptr ||
-         (equal(*metadata, *old, "labels") && equal(*metadata, *old, "annotations"));
+  const Value metadata = doc::MapAt(now, "metadata");
+  const Value old = doc::MapAt(before, "metadata");
+  return equal(metadata, old, "labels") && equal(metadata, old, "annotations");
 }
 
 void AddUpdates(IndexEntry& entry) {
