@@ -1,6 +1,7 @@
 // Implements `apply --generate-exceptions`, which writes one PolicyException for each failed
 // result.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
@@ -39,7 +40,7 @@ using doc::Value;
 // Maps a Pod Security check to its control name in an exception, and says whether its fields are in
 // the Pod spec or in containers.
 struct ExceptedControl {
-  std::string_view check;  // prefix of the check's ID
+  std::string_view check;  // the check's ID, without a suffix such as `_baseline`
   std::string_view name;
   bool in_pod;
   bool in_containers;
@@ -61,6 +62,23 @@ constexpr ExceptedControl kExceptedControls[] = {
     {"sysctls", "Sysctls", true, false},
     {"windowsHostProcess", "HostProcess", true, true},
 };
+
+// Returns the controls of the Pod Security checks that the result has failed. The set includes null
+// for a check that an exception cannot name, such as the one for host probes.
+std::set<const ExceptedControl*> FailedControls(const Result& result) {
+  std::set<const ExceptedControl*> controls;
+  for (const auto& [name, checks] : result.properties) {
+    if (name != "controls") continue;
+    for (std::string_view rest = checks; !rest.empty();) {
+      const std::string_view id = rest.substr(0, rest.find(','));
+      rest.remove_prefix(std::min(id.size() + 1, rest.size()));
+      const auto* control =
+          std::ranges::find(kExceptedControls, id.substr(0, id.find('_')), &ExceptedControl::check);
+      controls.insert(control == std::end(kExceptedControls) ? nullptr : control);
+    }
+  }
+  return controls;
+}
 
 // Returns the kinds that a Pod controller creates, which need the exception too.
 std::vector<std::string_view> ChildKinds(std::string_view kind) {
@@ -132,6 +150,10 @@ class ExceptionWriter final : public FileWriter {
         ++outside_containers_;
         continue;
       }
+      if (!for_containers_ && FailedControls(result).contains(nullptr)) {
+        ++without_control_;
+        continue;
+      }
       const std::string key = result.info().kind + "/" + RuleName(result) + " " +
                               results.resource.ToString() + container;
       if (!written_.insert(key).second) continue;
@@ -181,6 +203,12 @@ class ExceptionWriter final : public FileWriter {
                    "does not repair\n",
                    base::CountText(outside_containers_, "failure", "failures").c_str());
     }
+    if (without_control_ != 0) {
+      std::fprintf(stderr,
+                   "warning: no PolicyException was generated for %s of a Pod Security check that "
+                   "has no controlName, such as host probes\n",
+                   base::CountText(without_control_, "failure", "failures").c_str());
+    }
     std::fprintf(stderr, "%s\n", SummaryText(summary).c_str());
   }
 
@@ -221,10 +249,10 @@ class ExceptionWriter final : public FileWriter {
     return Map("resources", filter.Build(arena_));
   }
 
-  Value Controls(std::string_view checks) {
+  Value Controls(const std::set<const ExceptedControl*>& failed) {
     std::vector<Value> controls;
     for (const ExceptedControl& control : kExceptedControls) {
-      if (checks.find(control.check) == std::string_view::npos) continue;
+      if (!failed.contains(&control)) continue;
       Members entry;
       entry.Add("controlName", control.name);
       if (control.in_pod) controls.push_back(entry.Build(arena_));
@@ -257,9 +285,8 @@ class ExceptionWriter final : public FileWriter {
     Members spec;
     spec.Add("exceptions", ListOf(target.Build(arena_)));
     spec.Add("match", Map("any", doc::MakeList(arena_, filters)));
-    for (const auto& [name, checks] : result.properties) {
-      if (name == "controls" && !for_containers_) spec.Add("podSecurity", Controls(checks));
-    }
+    if (const auto failed = FailedControls(result); !failed.empty() && !for_containers_)
+      spec.Add("podSecurity", Controls(failed));
     return spec.Build(arena_);
   }
 
@@ -299,6 +326,7 @@ class ExceptionWriter final : public FileWriter {
   std::set<std::string> names_;
   std::size_t unsupported_ = 0;
   std::size_t outside_containers_ = 0;
+  std::size_t without_control_ = 0;
 };
 
 }  // namespace

@@ -81,6 +81,12 @@ class Pipelines(Scenario):
         self.write("policy.yaml", *native("never", "false"))
         self.cli("apply policy.yaml -r app.yaml --generate-exceptions", 1, "2 failures of native policies")
 
+    def test_no_exception_is_generated_for_a_check_without_a_control(self):
+        self.write("policy.yaml", classic("p", validate={"podSecurity": {"level": "baseline", "version": "latest"}}))
+        probing = [{"name": "app", "image": "app:1", "livenessProbe": {"tcpSocket": {"host": "db", "port": 1}}}]
+        self.write("app.yaml", pod("a", containers=probing), pod("b", containers=probing, hostPID=True))
+        self.assertEqual(self.cli("apply policy.yaml -r app.yaml --generate-exceptions", 1, "2 failures of a Pod"), "")
+
     def test_created_files_are_usable(self):
         self.cli(
             "create exception e --namespace shop --policy-rules pinned,main --any kind=Pod,name=w* --background=false -o e.yaml",
