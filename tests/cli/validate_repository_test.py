@@ -87,6 +87,15 @@ class Schemas(Scenario):
         self.cli("validate app --schemas " + url, 1, "spec.sise")
         self.cli("validate app --no-cache --schemas " + url, 2, "cannot load 1 schema")
 
+    def test_a_reference_is_a_json_pointer(self):
+        number = {"type": "integer"}
+        definitions = {"$defs": {"a/b~c d": number, "list": {"anyOf": [{}, number]}}}
+        self.write("app/queue.yaml", queue(size="large"))
+        for pointer, status in ("a~1b~0c%20d", 1), ("list/anyOf/1", 1), ("list/anyOf/2", 2):
+            whole = schema({"size": {"$ref": "#/$defs/" + pointer}}) | definitions
+            self.write("catalog/example.com/queue_v1.json", json.dumps(whole))
+            self.cli("validate app --schemas catalog", status, "must be of type integer" if status == 1 else pointer)
+
     def test_a_url_without_any_schema_is_an_error(self):
         self.write("catalog/example.com/other_v1.json", json.dumps(schema(SIZE)))
         self.write("local/example.com/queue_v1.json", json.dumps(schema(SIZE)))

@@ -13,6 +13,8 @@
 #include <vector>
 
 #include "doc/edit.h"
+#include "doc/path.h"
+#include "go/url.h"
 
 namespace portcullis::project {
 namespace {
@@ -77,12 +79,11 @@ class SchemaConverter {
   }
 
   base::Result<Value> Follow(std::string_view reference, bool is_condition) {
-    const Value* target = reference.starts_with('#') ? &root_ : nullptr;
-    for (std::string_view rest = reference.substr(1); target != nullptr && !rest.empty();) {
-      const std::string_view step = rest.substr(1, rest.find('/', 1) - 1);
-      rest.remove_prefix(step.size() + 1);
-      target = target->Find(step);
-    }
+    // The part after `#` is a JSON pointer, with the percent-encoding of a URL.
+    const std::string fragment(reference.substr(1));
+    const auto tokens = doc::ParsePointer(go::PathUnescape(fragment).value_or(fragment));
+    const Value* target =
+        reference.starts_with('#') && tokens.ok() ? doc::LookupPointer(root_, *tokens) : nullptr;
     if (target != nullptr) return Convert(*target, is_condition);
     return base::Error(base::ErrorCode::kUnsupported,
                        "$ref " + std::string(reference) + " does not point into the same file");
