@@ -14,7 +14,8 @@ namespace portcullis::registry {
 namespace {
 
 // Removes an HTTP token or a quoted string from the start of `text`, and returns it without quotes.
-std::string TakeHeaderWord(std::string_view& text) {
+// A token ends before any of the `delimiters`.
+std::string TakeHeaderWord(std::string_view& text, std::string_view delimiters = " \t,=") {
   std::string out;
   std::size_t end = 1;
   if (text.starts_with('"')) {
@@ -24,7 +25,7 @@ std::string TakeHeaderWord(std::string_view& text) {
     }
     ++end;
   } else {
-    end = text.find_first_of(" \t,=");
+    end = text.find_first_of(delimiters);
     out = text.substr(0, end);
   }
   text.remove_prefix(std::min(end, text.size()));
@@ -33,6 +34,24 @@ std::string TakeHeaderWord(std::string_view& text) {
 
 void SkipAny(std::string_view& text, std::string_view characters) {
   text.remove_prefix(std::min(text.find_first_not_of(characters), text.size()));
+}
+
+// Removes the parameters of one link, such as `; rel="next last"`, from the start of `text`.
+// Returns true if `next` is among the link's relations (RFC 8288, section 3).
+bool TakeLinkParameters(std::string_view& text) {
+  constexpr std::string_view kDelimiters = " \t,;=";
+  bool is_next = false;
+  for (SkipAny(text, " \t"); text.starts_with(';'); SkipAny(text, " \t")) {
+    SkipAny(text, "; \t");
+    const std::string name = go::ToLower(TakeHeaderWord(text, kDelimiters));
+    SkipAny(text, "= \t");
+    const std::string value = go::ToLower(TakeHeaderWord(text, kDelimiters));
+    if (name != "rel") continue;
+    for (std::string_view relations = value; !relations.empty(); SkipAny(relations, " ")) {
+      if (TakeHeaderWord(relations, " ") == "next") is_next = true;
+    }
+  }
+  return is_next;
 }
 
 }  // namespace
@@ -91,13 +110,12 @@ Challenge ParseChallenge(std::string_view headers) {
 }
 
 std::string NextLink(std::string_view headers) {
-  for (std::size_t open = headers.find('<'); open != headers.npos;) {
+  for (std::size_t open = headers.find('<'); open != headers.npos; open = headers.find('<')) {
     const std::size_t close = headers.find('>', open);
     if (close == headers.npos) break;
-    const std::size_t following = headers.find('<', close);
-    if (headers.substr(close, following - close).find("next") != headers.npos)
-      return std::string(headers.substr(open + 1, close - open - 1));
-    open = following;
+    const std::string_view url = headers.substr(open + 1, close - open - 1);
+    headers.remove_prefix(close + 1);
+    if (TakeLinkParameters(headers)) return std::string(url);
   }
   return {};
 }

@@ -31,6 +31,10 @@ TEST(RegistryProtocol, FollowsOnlyTheNextLink) {
   EXPECT_EQ(NextLink(R"(</v2/next?n=1>; rel="prev", </v2/a?n=3>; rel="next")"), "/v2/a?n=3");
   EXPECT_EQ(NextLink(R"(</v2/next>; rel="prev")"), "");
   EXPECT_EQ(NextLink("</v2/a"), "");
+  EXPECT_EQ(NextLink(R"(</a>; rel="prev"; title="next", </b>;REL = Next;x)"), "/b");
+  EXPECT_EQ(NextLink(R"(</a>; rel="next-archive", </b>; next; rel="last next")"), "/b");
+  EXPECT_EQ(NextLink(R"(</a>; title="</b>; rel=next"; rel=prev)"), "");
+  EXPECT_EQ(NextLink(R"(</a>; title="a < b"; rel=next)"), "/a");
 }
 
 TEST(RegistryProtocol, AnImageNameCannotLeaveItsRepository) {
