@@ -107,11 +107,11 @@ bool Sources::IsGone(const std::string& source, const std::string& resource) {
 }
 
 bool Sources::IsDefinedOutsideInputs(const std::string& resource) {
-  if (outside_) return outside_->MayDefine(resource);
-  Contents& outside = outside_.emplace(Contents{});
   // Input from stdin or a cluster may correspond to any file, so no file counts as outside the
   // inputs.
   if (inputs_.empty() || std::ranges::count(inputs_, "-") != 0) return false;
+  if (outside_) return outside_->MayDefine(resource);
+  Contents& outside = outside_.emplace(Contents{});
   project::InputPaths inputs;
   inputs.Add(inputs_);
   const std::filesystem::path current = ResolvedPath(".");
