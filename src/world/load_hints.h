@@ -17,9 +17,11 @@ namespace portcullis::world {
 std::string HintForMissingPolicy(const input::Document& referrer, doc::Path path,
                                  const PolicySources& sources);
 
-// Adds a hint to use quotes if the error is about a field such as `expression:
-// !has(object.spec.hostPID)`, or about a variable such as `{{ labels.cost-center }}`. It also
-// suggests a correction for `{{ object }}`.
+// Sets the error's hint if the field that the error is about has one of these mistakes:
+// - Its value starts with `!` and has no quotes, so YAML reads the first word as a tag.
+// - A variable has a key that needs quotes, as in `{{ request.object.metadata.labels.cost-center
+// }}`.
+// - A variable reads `object` or `oldObject` without `request.` before it.
 void AddHintForMissingQuotes(const input::Document& document, base::Error& error);
 
 }  // namespace portcullis::world

@@ -21,7 +21,8 @@ namespace {
 // from `objects`.
 class WithOtherObjects final : public world::DocumentKyvernoContext {
  public:
-  // `has_more` returns true if `objects` has objects of the resource that `documents` lacks.
+  // `has_more` takes a resource, such as `limitranges`, and returns true if policies have generated
+  // objects of it. Such a resource can be listed even if no input file has an object of it.
   WithOtherObjects(const DocumentKyvernoContext& documents, const KyvernoContext& objects,
                    std::function<bool(const provider::ResourceName&)> has_more)
       : DocumentKyvernoContext(documents, nullptr),
