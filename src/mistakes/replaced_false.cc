@@ -6,12 +6,15 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <initializer_list>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "base/arena.h"
 #include "doc/accessors.h"
 #include "guide/jmespath_defaults.h"
@@ -38,6 +41,12 @@ class ReplacedFalseFinder {
   using Value = doc::Value;
   using Node = jmespath::syntax::Node;
   using Kind = jmespath::syntax::Kind;
+
+  // A JMESPath expression, and the path of the policy's field that contains it.
+  struct Query {
+    std::string source;
+    doc::Path path;
+  };
 
   // Follows only the fields that lead to conditions, because a patch or a generated object can also
   // have a `key` and an `operator`. The readers of documents limit the depth of the recursion.
@@ -82,30 +91,74 @@ class ReplacedFalseFinder {
     const variables::Template compiled = variables::Template::Compile(side, {}, arena_);
     for (const variables::Hole& hole : compiled.holes()) {
       if (hole.expression == nullptr) continue;
-      const std::string& source = hole.expression->text();
-      const auto tree = jmespath::syntax::Parse(source);
+      const Query written = {hole.expression->text(), Below(path_, {field})};
+      const auto tree = jmespath::syntax::Parse(written.source);
       if (!tree.ok()) continue;
-      const Node* fallback = ConstantDefaultOf((*tree)->root());
-      if (fallback != nullptr && side.is_string() && !hole.is_embedded && HasBoolean(other) &&
-          holds_for(fallback->literal) != holds_for(Value::Bool(false)))
-        Warn(field, source, *fallback);
-      CheckComparisons((*tree)->root(), field, source);
+      CheckComparisons((*tree)->root(), written);
+      if (!side.is_string() || hole.is_embedded || !HasBoolean(other)) continue;
+      CheckOperand((*tree)->root(), written, [&](const Value& fallback) {
+        return holds_for(fallback) != holds_for(Value::Bool(false));
+      });
     }
   }
 
   // Checks the comparisons inside an expression, such as (a || `true`) == `true`.
-  void CheckComparisons(const Node& node, const char* field, std::string_view source) {
+  void CheckComparisons(const Node& node, const Query& query) {
     using enum jmespath::syntax::TokenType;
-    for (const Node* child : node.children) CheckComparisons(*child, field, source);
+    for (const Node* child : node.children) CheckComparisons(*child, query);
     if (node.kind != Kind::kComparator || (node.comparison != kEQ && node.comparison != kNE))
       return;
     for (std::size_t side = 0; side < 2; ++side) {
-      const Node* fallback = ConstantDefaultOf(*node.children[side]);
       const Node& other = *node.children[1 - side];
-      if (fallback == nullptr || other.kind != Kind::kLiteral || !other.literal.is_bool()) continue;
-      if (doc::DataEqual(fallback->literal, other.literal) != !other.literal.as_bool())
-        Warn(field, source, *fallback);
+      if (other.kind != Kind::kLiteral || !other.literal.is_bool()) continue;
+      CheckOperand(*node.children[side], query, [&](const Value& fallback) {
+        return doc::DataEqual(fallback, other.literal) != !other.literal.as_bool();
+      });
     }
+  }
+
+  // Warns if `operand`, or the context variable that it names, has a default that changes the
+  // result of the comparison.
+  void CheckOperand(const Node& operand, const Query& query,
+                    absl::FunctionRef<bool(const Value&)> changes_result) {
+    const auto check = [&](const Node& node, const Query& origin) {
+      const Node* fallback = ConstantDefaultOf(node);
+      if (fallback != nullptr && changes_result(fallback->literal)) Warn(origin, *fallback);
+    };
+    if (operand.kind != Kind::kField) return check(operand, query);
+    const Query definition = DefinitionOf(operand.name);
+    if (const auto tree = jmespath::syntax::Parse(definition.source); tree.ok())
+      check((*tree)->root(), definition);
+  }
+
+  // Returns the expression of the innermost context entry with this name. Its source is empty
+  // unless the entry is a `variable` with a `jmesPath`, or with a single `{{ }}` as its `value`.
+  Query DefinitionOf(std::string_view name) {
+    doc::Path path;
+    for (doc::Path scope; const doc::PathStep& step : path_) {
+      const auto entries = doc::Items(doc::ValueAt(document_.root, scope), "context");
+      for (std::size_t i = 0; i < entries.size(); ++i) {
+        if (entries[i].StringAt("name") == name)
+          path = Below(scope, {"context", static_cast<std::int64_t>(i), "variable"});
+      }
+      scope.push_back(step);
+    }
+    if (path.empty()) return {};
+    const Value variable = doc::ValueAt(document_.root, path);
+    if (const std::string_view source = variable.StringAt("jmesPath"); !source.empty())
+      return {std::string(source), Below(path, {"jmesPath"})};
+    const auto value =
+        variables::Template::Compile(Value::String(variable.StringAt("value")), {}, arena_);
+    for (const variables::Hole& hole : value.holes()) {
+      if (hole.expression != nullptr && !hole.is_embedded)
+        return {hole.expression->text(), Below(path, {"value"})};
+    }
+    return {};
+  }
+
+  static doc::Path Below(doc::Path path, std::initializer_list<doc::PathStep> steps) {
+    path.insert(path.end(), steps);
+    return path;
   }
 
   // Returns the literal at the end of `a || LITERAL` or `a | b || LITERAL`, or null.
@@ -121,15 +174,14 @@ class ReplacedFalseFinder {
            (value.is_list() && std::ranges::any_of(value.as_list(), &Value::is_bool));
   }
 
-  void Warn(const char* field, std::string_view source, const Node& fallback) {
+  void Warn(const Query& query, const Node& fallback) {
+    const auto& [source, path] = query;
     const std::vector<std::string_view> operands = guide::OrOperandsAt(source, fallback.offset);
     if (operands.size() < 2) return;
-    doc::Path path = path_;
-    path.emplace_back(field);
     std::string advice =
         guide::AdviceToKeepFalse(std::span(operands).first(operands.size() - 1), operands.back(),
                                  guide::VariablesAt(document_.root, path, object_));
-    if (advice.empty()) return;
+    if (advice.empty() || !reported_.emplace(doc::RenderPath(path), advice).second) return;
     base::Error& warning =
         found_.emplace_back(base::ErrorCode::kInvalid,
                             "`||` also replaces `false` with the default", doc::RenderPath(path));
@@ -142,6 +194,8 @@ class ReplacedFalseFinder {
   const guide::Members& object_;
   base::Arena arena_;
   base::ErrorList found_;
+  // The path and hint of each warning, because several conditions may read one variable.
+  std::set<std::pair<std::string, std::string>> reported_;
 };
 
 }  // namespace
