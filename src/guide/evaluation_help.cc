@@ -70,6 +70,14 @@ cel::ExprId ContainerOfRead(const cel::Ast& ast, cel::ExprId id) {
   return is_index ? ast.children(node)[0].expr : cel::kNoExpr;
 }
 
+// Returns the variable at the start of a chain of selections and indexes, or an empty string.
+std::string_view RootVariableOf(const cel::Ast& ast, cel::ExprId id) {
+  const cel::Expr& node = ast.node(id);
+  if (node.kind == cel::ExprKind::kIdent) return node.name;
+  const cel::ExprId container = ContainerOfRead(ast, id);
+  return container == cel::kNoExpr ? std::string_view() : RootVariableOf(ast, container);
+}
+
 // Returns true if the node is `a.KEY` or `a['KEY']`.
 bool ReadsKey(const cel::Ast& ast, cel::ExprId id, std::string_view key) {
   const cel::Expr& node = ast.node(id);
@@ -84,12 +92,29 @@ bool IsArgumentOfHas(const cel::Ast& ast, cel::ExprId id) {
          ast.node(id + 1).target == ast.node(id).target;
 }
 
-// Returns the first node that fails if `key` is absent, or kNoExpr.
-cel::ExprId FindReadOfKey(const cel::Ast& ast, std::string_view key) {
-  for (cel::ExprId id = 1; id < ast.size(); ++id) {
-    if (ReadsKey(ast, id, key) && !ast.node(id).test_only && !IsArgumentOfHas(ast, id)) return id;
+// Returns true if the chain of reads that ends at this node has an optional step, as `a.?b.c` has.
+bool HasOptionalStep(const cel::Ast& ast, cel::ExprId id) {
+  for (; id != cel::kNoExpr; id = ContainerOfRead(ast, id)) {
+    if (ast.node(id).name == "_?._" || ast.node(id).name == "_[?_]") return true;
   }
-  return cel::kNoExpr;
+  return false;
+}
+
+bool FailsWithoutKey(const cel::Ast& ast, cel::ExprId id, std::string_view key) {
+  return ReadsKey(ast, id, key) && !ast.node(id).test_only && !IsArgumentOfHas(ast, id) &&
+         !HasOptionalStep(ast, id);
+}
+
+// Returns the first node that fails if `key` is absent, or kNoExpr. A read of `params` is chosen
+// only if there is no other, because a parameter should not get a default.
+cel::ExprId FindReadOfKey(const cel::Ast& ast, std::string_view key) {
+  cel::ExprId of_params = cel::kNoExpr;
+  for (cel::ExprId id = 1; id < ast.size(); ++id) {
+    if (!FailsWithoutKey(ast, id, key)) continue;
+    if (RootVariableOf(ast, id) != "params") return id;
+    of_params = id;
+  }
+  return of_params;
 }
 
 // Returns the key that an error `no such key: KEY` names, or nothing for another error.
@@ -99,14 +124,6 @@ std::optional<std::string_view> KeyOfCelError(std::string_view error) {
   if (at == std::string_view::npos) return std::nullopt;
   const std::string_view key = error.substr(at + kNoKey.size());
   return key.substr(0, key.find_first_of(" \n,)]\"'"));
-}
-
-// Returns the variable at the start of a chain of selections and indexes, or an empty string.
-std::string_view RootVariableOf(const cel::Ast& ast, cel::ExprId id) {
-  const cel::Expr& node = ast.node(id);
-  if (node.kind == cel::ExprKind::kIdent) return node.name;
-  const cel::ExprId container = ContainerOfRead(ast, id);
-  return container == cel::kNoExpr ? std::string_view() : RootVariableOf(ast, container);
 }
 
 // Returns the help for the read of an absent field. It makes the whole chain of reads around that
@@ -149,7 +166,8 @@ std::string HelpForParams(const cel::Ast& ast, std::string_view key, bool has_nu
     if (!ReadsKey(ast, id, key)) continue;
     const std::string_view root = RootVariableOf(ast, id);
     is_of_params = is_of_params || root == "params";
-    is_of_other = is_of_other || (root != "params" && root != "variables");
+    is_of_other =
+        is_of_other || (root != "params" && root != "variables" && FailsWithoutKey(ast, id, key));
   }
   if (has_null_params && (is_of_params || !is_of_other)) {
     return "`params` is null: give the policy a binding with `paramRef: {name: NAME, namespace: "

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <initializer_list>
 
+#include "absl/strings/str_replace.h"
 #include "base/arena.h"
 #include "base/join.h"
 #include "doc/accessors.h"
@@ -129,13 +130,17 @@ std::string AdviceToKeepFalse(std::span<const std::string_view> fields, std::str
     return IsFieldThatMayBeFalse(field, variables);
   };
   if (std::ranges::none_of(fields, may_be_false)) return {};
+  // A parsed expression has a placeholder in place of each nested variable.
+  const auto shown = [](const std::string& advice) {
+    return absl::StrReplaceAll(advice, {{std::string(jmespath::kHole), "{{ ... }}"}});
+  };
   const auto call = [&](std::string_view last) {
-    return "`not_null(" + base::Join(fields) + ", " + std::string(last) + ")`";
+    return shown("`not_null(" + base::Join(fields) + ", " + std::string(last) + ")`");
   };
   // Between two boolean fields, `||` may be meant as a logical OR.
   if (fields.size() > 1) {
     return "write " + call(fallback) + " for the first field that is set, or `" +
-           base::Join(fields, " || ") + " || `false`` to test whether any is true";
+           shown(base::Join(fields, " || ")) + " || `false`` to test whether any is true";
   }
   const Members value = ValueOfJmespath(fields.front(), variables);
   if (value.omits_zero())
@@ -143,8 +148,9 @@ std::string AdviceToKeepFalse(std::span<const std::string_view> fields, std::str
   const bool may_be_string = !value.Is(schema::NodeKind::kBoolean);
   if (!may_be_string || fallback == "''" || fallback.starts_with('`'))
     return "write " + call(fallback);
-  return "write " + call(fallback) + ", or `" + std::string(fields.front()) + " || " +
-         std::string(fallback) + "` if the field is a string";
+  return "write " + call(fallback) + ", or `" +
+         shown(std::string(fields.front()) + " || " + std::string(fallback)) +
+         "` if the field is a string";
 }
 
 }  // namespace portcullis::guide

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <vector>
 
+#include "absl/strings/str_replace.h"
 #include "base/arena.h"
 #include "base/text.h"
 #include "guide/hyphenated_keys.h"
@@ -110,7 +111,7 @@ std::optional<AbsentKey> AbsentKeyIn(std::string_view error) {
 
 std::string HelpForAbsentKey(const AbsentKey& absent, const KnownVariables& variables) {
   using jmespath::syntax::Kind;
-  const auto [key, source] = absent;
+  const auto [key, source, is_as_written] = absent;
   const auto parsed = jmespath::Expression::Parse(source);
   const auto tree = jmespath::syntax::Parse(source);
   if (!parsed.ok() || !tree.ok()) return {};
@@ -126,10 +127,12 @@ std::string HelpForAbsentKey(const AbsentKey& absent, const KnownVariables& vari
   if (parsed->Reads("request", key))
     return "the request has no `" + std::string(key) + "`: check the spelling";
   const Kind kind = (*tree)->root().kind;
-  return "if the key may be absent, give it a default: " +
-         (kind == Kind::kSubexpression || kind == Kind::kIndexExpression
-              ? "`{{ " + WithNeutralDefault(source, variables) + " }}`"
-              : "write `not_null(PATH, '')` for the path that has `" + std::string(key) + "`");
+  const bool is_path = kind == Kind::kSubexpression || kind == Kind::kIndexExpression;
+  const std::string start = "if the key may be absent, give it a default: ";
+  const std::string read = is_path ? WithNeutralDefault(source, variables) : "not_null(PATH, '')";
+  if (is_path && is_as_written) return start + "`{{ " + read + " }}`";
+  return start + "write `" + absl::StrReplaceAll(read, {{std::string(source), "PATH"}}) +
+         "` for the path that has `" + std::string(key) + "`";
 }
 
 }  // namespace portcullis::guide

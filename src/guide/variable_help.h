@@ -26,6 +26,9 @@ std::string HelpForUndefinedName(std::string_view source, std::string_view name,
 struct AbsentKey {
   std::string_view key;
   std::string_view source;  // the variable's expression
+  // True if the policy has `source` in this form. An error shows the values of nested variables, as
+  // in `containers[0]` for `containers[{{ elementIndex }}]`, and a hint must not advise that form.
+  bool is_as_written = false;
 };
 // Returns nothing if the error is not about an absent key.
 std::optional<AbsentKey> AbsentKeyIn(std::string_view error);

@@ -3,6 +3,7 @@
 #include "mistakes/policy_mistakes.h"
 
 #include <algorithm>
+#include <cstring>
 #include <functional>
 #include <iterator>
 #include <set>
@@ -396,12 +397,11 @@ class MistakeFinder {
       const schema::Kind* kind = types_.FindResource(version.group, version.version, argument(1));
       const bool lists = call.name == "List" || call.name == "list";
       if (kind == nullptr || kind->namespaced || !lists) continue;
-      Add(text,
-          {{"a namespaced policy cannot list " + std::string(kind->plural),
-            std::string(kind->kind == "Namespace" ? "read `namespaceObject`, or " : "") +
-                "write `kind: " +
-                std::string(document_.kind.substr(std::string_view("Namespaced").size())) + "`",
-            call.position}});
+      std::string hint = kind->kind == "Namespace" ? "read `namespaceObject`, or " : "";
+      hint.append("write `kind: ").append(document_.kind.substr(std::strlen("Namespaced")));
+      hint += "`, which applies to all namespaces, and pass `''` as this list's namespace";
+      const std::string plural(kind->plural);
+      Add(text, {{"a namespaced policy cannot list " + plural, hint, call.position}});
     }
   }
 

@@ -10,8 +10,11 @@
 #include "guide/error_help.h"
 #include "guide/jmespath_defaults.h"
 #include "guide/variable_help.h"
+#include "jmespath/jmespath.h"
+#include "model/template_entries.h"
 #include "policy/common/family.h"
 #include "policy/kyverno/classic/policy_checks.h"
+#include "variables/stored_template.h"
 #include "variables/template.h"
 
 namespace portcullis::world {
@@ -42,6 +45,13 @@ bool IsFormOfVariable(std::string_view evaluated, std::string_view written) {
   return evaluated == written;
 }
 
+// Returns true if the variable reads a ConfigMap's value that the policy uses as a template.
+bool ReadsTemplate(std::string_view variable, const doc::Value& policy) {
+  const auto parsed = jmespath::Expression::Parse(variable);
+  return parsed.ok() && variables::IsPlainDataKey(*parsed) &&
+         std::ranges::count(model::TemplateEntryNames(policy), parsed->root_members().front()) != 0;
+}
+
 // Returns a hint that quotes the variable as its author wrote it. The error quotes the form that
 // autogen made for a workload, and copying that form into a rule for Pods would break the rule.
 std::string HelpForWrittenVariable(guide::AbsentKey absent, const doc::Value& policy,
@@ -59,6 +69,7 @@ std::string HelpForWrittenVariable(guide::AbsentKey absent, const doc::Value& po
     if (is_generated ? !IsFormOfVariable(absent.source, written) : absent.source != written)
       continue;
     absent.source = written;
+    absent.is_as_written = true;
     if (is_generated) kind = schema::TypeTable::Builtin().FindKind("v1", "Pod");
     const doc::Path below =
         doc::ParsePath(policy::kyverno::classic::FieldPath(rule, hole.path)).value_or({});
@@ -94,6 +105,9 @@ std::string HintForError(const policy::ResultRow& row, const schema::Kind* kind,
   const doc::Path path = doc::ParsePath(row.policy_path).value_or({});
   const std::optional<guide::AbsentKey> absent = guide::AbsentKeyIn(row.message);
   if (absent && row.policy->type != nullptr && row.policy->type->has_rules) {
+    if (ReadsTemplate(absent->source, policy))
+      return "add `" + std::string(absent->key) +
+             "` to the ConfigMap, because a template that is read with a default is not filled in";
     std::string help = HelpForWrittenVariable(*absent, policy, path, row.rule, kind);
     if (!help.empty()) return help;
   }

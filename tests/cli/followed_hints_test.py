@@ -4,8 +4,8 @@ Each row of TABLE has a policy with a mistake, and edits its text as the hint sa
 deny the row's bad objects, and admit its good ones. An error is neither, so it fails the row. The objects have the field missing,
 null, false, zero, empty and wrong, as far as its type allows. The hints of `test --gaps` and the manual's advice have rows too.
 
-Hints about parameters, lookups, exceptions, templates and generate rules need more inputs than one object. They are followed in
-remedies_test.py, author_mistakes_test.py and the tests of those features.
+Some hints about generate rules come only from the webhook, or say how to roll an edit out. They have no rows, because their effect
+shows only in a cluster.
 """
 
 import dataclasses
@@ -16,6 +16,8 @@ from collections.abc import Callable
 
 
 import yaml
+from limit_samples import placed
+from policy_samples import cel_exception, classic_exception, with_spec
 from registries import review_of
 from scenario import BINARY, POD_RULES, ROOT, Scenario, classic, deployment, native, obj, pod, validating
 
@@ -181,6 +183,74 @@ def second_classic(spec):
     return build
 
 
+def settings(**data):
+    return placed("default", obj("v1", "ConfigMap", "settings", data=data))
+
+
+def with_params(
+    expression, reference="{name: settings, namespace: default, parameterNotFoundAction: Deny}", key="team"
+):
+    policy, binding = vap(expression)
+    policy = with_spec(policy, paramKind={"apiVersion": "v1", "kind": "ConfigMap"})
+    return [policy, with_spec(binding, paramRef=yaml.safe_load(reference)), settings(**{key: "x"})]
+
+
+def with_context(build, entry, *objects):
+    """The policy gets a context entry named `found`."""
+    return lambda text: [put(*build(text), "spec/rules/0/context", [{"name": "found"} | entry]), *objects]
+
+
+def with_templates(key, **data):
+    """The policy denies a Pod if `key` gives `team-x`. The values of the ConfigMap are templates."""
+    (policy,) = with_context(denies("Equals", "team-x"), CONFIG_MAP)("")
+    put(policy, "spec/rules/0/validate/deny/conditions/any/0/key", key)
+    return [put(policy, "metadata/annotations/portcullis~1templates", "found"), settings(**data)]
+
+
+def looking_up(text):
+    """The text is the policy's kind and its expression."""
+    kind, expression = text.split(" ", 1)
+    policy = validating("p", expression) | {"kind": kind}
+    home = obj("v1", "Namespace", "default", metadata={"labels": {"team": "x"}})
+    objects = [home, settings(team="x")] if "resource." in expression else [home]
+    return [placed("default", policy) if kind.startswith("Namespaced") else policy, *objects]
+
+
+def excepting(expression, policy=None, annotations="{}"):
+    """The policy denies each object that the exception does not exempt."""
+    exception = put(cel_exception(expression), "metadata/annotations", yaml.safe_load(annotations))
+    return [*(policy or cel("CREATE", "UPDATE"))("false"), exception]
+
+
+def excepting_classic(value):
+    def build(key):
+        conditions = {"all": [{"key": "{{ " + key + " }}", "operator": "Equals", "value": value}]}
+        return [classic("pinned", validate={"deny": {}}), classic_exception(conditions=conditions)]
+
+    return build
+
+
+def generating_classic(value, operations="[CREATE]", wanted=None):
+    """The rule puts `value` into a ConfigMap. With `wanted`, it does so only for that value."""
+    variable = "{{ " + value + " }}"
+    target = {"apiVersion": "v1", "kind": "ConfigMap", "name": "made", "namespace": "default", "synchronize": True}
+    policy = classic("p", "Widget", generate=target | {"data": {"data": {"value": "is " + variable}}})
+    if wanted is not None:
+        put(policy, "spec/rules/0/preconditions/all", [{"key": variable, "operator": "Equals", "value": wanted}])
+    return [put(policy, "spec/rules/0/match/any/0/resources/operations", yaml.safe_load(operations))]
+
+
+def generating_cel(value, operations="[CREATE]"):
+    made = f"{{'apiVersion': dyn('v1'), 'kind': dyn('ConfigMap'), 'metadata': dyn({{'name': 'made'}}), 'data': dyn({{'value': {value}}})}}"
+    spec = {
+        "evaluation": {"synchronize": {"enabled": True}},
+        "matchConstraints": {"resourceRules": [PODS | {"operations": yaml.safe_load(operations)}]},
+        "generate": [{"expression": f"generator.Apply('default', [{made}])"}],
+    }
+    return [obj("policies.kyverno.io/v1", "GeneratingPolicy", "p", spec=spec)]
+
+
+CONFIG_MAP = {"configMap": {"name": "settings", "namespace": "default"}}
 WIDGETS = cel(resources=["widgets"], group="example.com")
 DEPLOYMENTS = cel(resources=["deployments"], group="apps")
 DEBUGGED = cel("CREATE", "UPDATE", resources=["pods", "pods/ephemeralcontainers"])
@@ -207,6 +277,7 @@ class Row:
     good: list
     source: str = "check or apply"  # of the hint: also `gaps`, or a page of the manual
     warning: str = ""  # one that Kyverno gives for the first policy alone, so a second policy cannot end it
+    generates: bool = False  # if true, the policy must generate an object for each good case, and none for a bad one
 
 
 WRITE = Edit(r"write `(.*)`$")
@@ -223,6 +294,25 @@ FEW = "object.spec.?replicas.orValue(0) < 5"
 SAME_TEAM = "object.metadata.?labels.team == oldObject.metadata.?labels.team"
 NOT_KEPT = "oldObject.metadata.?labels.team.orValue('') != 'kept'"
 LOOP = "{{list: request.object.spec.{}, pattern: {{image: 'app:1'}}}}".format
+OWN_TEAM = "object.metadata.?labels.team.orValue('')"
+NOT_X = TEAM(MISSING, None, "", "false", "0", "a") + BARE
+TOKEN = having("spec/automountServiceAccountToken")
+OWN_TTY = "request.object.spec.containers[{{ elementIndex }}].tty"
+SECOND_TTY = having(
+    "spec/containers/1/tty", lambda: pod(containers=[{"name": name, "image": "app:1"} for name in "ab"])
+)
+TEAM_TEMPLATE = "{{ " + LABELS + "team || '' }}"
+PLAIN_READ = Edit("by a plain `(.*)` inside a longer string", new=r"team-\1", fill={"KEY": "team"})
+POD_METADATA = "{portcullis/pod-metadata: 'true'}"
+ONLY_CREATE = Edit("set `operations: (.*?)`")
+ACCOUNT = {
+    "apiCall": {"urlPath": "/api/v1/namespaces/default/serviceaccounts/{{ request.object.spec.serviceAccountName }}"}
+}
+ACCOUNTS = [
+    put(placed("default", obj("v1", "ServiceAccount", name)), "automountServiceAccountToken", value)
+    for name, value in {"mounts": True, "declines": False, "missing": MISSING, "empty": None}.items()
+]
+RUNS_AS = having("spec/serviceAccountName")
 
 
 def or_value(old, default):
@@ -251,6 +341,7 @@ TABLE = {
     "absent string of an element": Row(denies_container("NotEquals", "/a"), "element.workingDir", [Edit(r"`\{\{ (\S+ \|\| '') \}\}`")], DIRECTORY("/b", "", MISSING, None), DIRECTORY("/a")),
     "absent label, found on a workload": Row(denies("Equals", "x"), LABELS + "team", [DEFAULT], as_deployments(TEAM("x")) + updating(pod(), TEAM("x")), as_deployments(TEAM("a", MISSING))),
     "absent key in a longer expression": Row(denies_container("Equals", False), f"element.name && {CONTEXT}runAsNonRoot", [Edit(r"write `(.*?)` for the path", CONTEXT + "runAsNonRoot", fill={"PATH": CONTEXT + "runAsNonRoot"})], NON_ROOT(False), NON_ROOT(True, MISSING, None)),
+    "absent key after a nested variable": Row(denies_container("Equals", True), OWN_TTY, [Edit(r"write `(.*)` for the path", fill={"PATH": OWN_TTY})], SECOND_TTY(True), SECOND_TTY(False, MISSING, None)),
     # JMESPath: a name is undefined, or a default replaces `false`.
     "bare true": Row(denies_container("Equals", True), CONTEXT + "allowPrivilegeEscalation || true", [KEEP_FALSE], ESCALATES(True, MISSING, None) + BARE, ESCALATES(False)),
     "bare true, compared with false": Row(denies_container("Equals", False), CONTEXT + "runAsNonRoot || true", [KEEP_FALSE], NON_ROOT(False), NON_ROOT(True, MISSING, None) + BARE),
@@ -267,6 +358,7 @@ TABLE = {
     "empty default of a boolean that the server omits": Row(denies("NotEquals", False), "request.object.spec.hostPID || ''", [KEEP_FALSE], HOST_PID(True), HOST_PID(False, MISSING, None)),
     "default inside a comparison": Row(denies_container("Equals", True), f"({CONTEXT}runAsNonRoot || `true`) == `false`", [Edit(KEEP_FALSE.hint, CONTEXT + "runAsNonRoot || `true`")], NON_ROOT(False), NON_ROOT(True, MISSING, None) + BARE),
     "default after two fields": Row(denies_container("Equals", False), CONTEXT + "runAsNonRoot || request.object.spec.securityContext.runAsNonRoot || `true`", [KEEP_FALSE], [put(*NON_ROOT(False), "spec/securityContext/runAsNonRoot", True), put(pod(), "spec/securityContext/runAsNonRoot", False)], [put(*NON_ROOT(True), "spec/securityContext/runAsNonRoot", False), *NON_ROOT(MISSING, None)]),
+    "default after a nested variable": Row(with_context(denies("Equals", True), {"variable": {"value": "automountServiceAccountToken"}}), "request.object.spec.{{ found }} || `true`", [Edit(KEEP_FALSE.hint, fill={"...": "found"})], TOKEN(True, MISSING, None), TOKEN(False)),
     # JMESPath: spelling.
     "misspelt root": Row(denies("Equals", "x"), "reqest.object.metadata.labels.team || request.name", [Edit("did you mean `(.*)`", "reqest")], TEAM("x"), TEAM("a", "", MISSING, None)),
     "object without request": Row(denies("Equals", "x"), "object.metadata.labels.team || ''", [Edit(WRITE.hint, "object")], TEAM("x"), TEAM("a", "", MISSING, None)),
@@ -336,6 +428,55 @@ TABLE = {
     "CEL: variable without its prefix": spelled("team != 'x'", "did you mean `(.*)`", "team"),
     "CEL: misspelt function": spelled("!variables.team.startswith('x')", "did you mean `(.*)`", "startswith"),
     "CEL: function of another language": spelled("variables.team.toLowerCase() != 'x'", r"write `x\.(.*)`", "toLowerCase()"),
+    "CEL: or": spelled("false or variables.team != 'x'", "is written `(.*)`", "or"),
+    "CEL: not": spelled("not variables.team.startsWith('x')", "is written `(.*)x`", "not "),
+    "CEL: single &": spelled("true & variables.team != 'x'", "write `(.*)` for and", "&"),
+    "CEL: if": spelled("if variables.team == 'x' then false else true", WRITE.hint, None, **{"a : b": "false : true", "condition": "variables.team == 'x'"}),
+    "CEL: arrow function": spelled("[variables.team].all(x => x != 'x')", "write `list(.*)`", ".all(x => x != 'x')", **{"x.name != ''": "x != 'x'"}),
+    "CEL: =~": spelled("!(variables.team =~ '^x')", "write `text(.*)` for", " =~ '^x'", **{"^a": "^x"}),
+    "CEL: method as an operator": spelled("!(variables.team contains 'x')", "method: `a(.*)`", " contains 'x'", b="'x'"),
+    "CEL: in with a string": spelled("!('x' in string(variables.team))", "use `(.*)`", "'x' in string(variables.team)", **{"text": "variables.team", "'a'": "'x'"}),
+    "CEL: string method on a list": spelled("![variables.team].startsWith('x')", "for each element: `list(.*?)`", ".startsWith('x')", **{"...": "'x'"}),
+    "CEL: mixed list": spelled("!(variables.team in [dyn('x'), 1])", "as in `(.*)`", "1"),
+    "CEL: field without object": spelled("variables.team != 'x' && has(metadata.name)", "did you mean `(.*)`", "metadata"),
+    "CEL: quantity with <": Row(cel(), EACH("quantity(c.?resources.limits.memory.orValue('0')) < quantity('4Gi')"), [Edit("compare with `a(.*?)`", " < quantity('4Gi')", fill={"(b)": "(quantity('4Gi'))"})], MEMORY("16Gi"), MEMORY("512Mi", 0, MISSING) + BARE),
+    # Parameters.
+    "parameters: no reference": Row(lambda text: with_params(OWN_TEAM + " != params.data.team", text), "null", [Edit("with `paramRef: (.*?)`", fill={"NAMESPACE": "default", "NAME": "settings"})], TEAM("x"), NOT_X),
+    "parameters: absent key": Row(lambda text: with_params(OWN_TEAM + " != params.data.team", key=text), "other", [Edit("the parameter has no `(.*?)`: add it")], TEAM("x"), NOT_X),
+    "parameters: the object lacks the same key": Row(with_params, "params.data.team != object.metadata.labels.team", [or_value("object.metadata.labels.team", "''")], TEAM("x"), having("metadata/labels")({"other": "x"}, {"team": ""}, {}, MISSING, None)),
+    "parameters: misspelt field": Row(with_params, OWN_TEAM + " != params.dta.team", [Edit("did you mean `(.*)`", "dta")], TEAM("x"), NOT_X),
+    "parameters: misspelt name": Row(with_params, OWN_TEAM + " != parameters.data.team", [Edit("did you mean `(.*)`", "parameters")], TEAM("x"), NOT_X),
+    # Lookups.
+    "lookup: kind for a resource": Row(looking_up, f"ValidatingPolicy {OWN_TEAM} != resource.Get('v1', 'ConfigMap', 'default', 'settings').data.team", [Edit(r'did you mean "(\w+)', "ConfigMap")], TEAM("x"), NOT_X),
+    "lookup: kind for a custom resource": Row(lambda text: [*cel()(text), placed("default", *SETTING("x"))], f"{OWN_TEAM} != resource.Get('example.com/v1', 'Widget', 'default', 'web').spec.setting", [Edit("write its plural in lower case", "Widget", "widgets")], TEAM("x"), NOT_X),
+    "lookup: namespace in a namespaced policy": Row(looking_up, f"NamespacedValidatingPolicy dyn(resource.List('v1', 'configmaps', object.metadata.namespace)).items.all(m, m.data.team != {OWN_TEAM})", [Edit("its lookups take no namespace", ", object.metadata.namespace", "")], TEAM("x"), NOT_X),
+    "lookup: own Namespace": Row(looking_up, f"NamespacedValidatingPolicy resource.List('v1', 'namespaces').items[0].metadata.labels.team != {OWN_TEAM}", [Edit("read `(.*?)`, or", "resource.List('v1', 'namespaces').items[0]")], TEAM("x"), NOT_X),
+    "lookup: cluster-scoped list": Row(looking_up, f"NamespacedValidatingPolicy resource.List('v1', 'namespaces').items[0].metadata.labels.team != {OWN_TEAM}", [Edit("write `kind: (.*?)`.* pass `(.*)` as", "NamespacedValidatingPolicy resource.List('v1', 'namespaces'", r"\1 resource.List('v1', 'namespaces', \2")], TEAM("x"), NOT_X),
+    "lookup: absent boolean": Row(with_context(denies("NotEquals", False), ACCOUNT, *ACCOUNTS), "found.automountServiceAccountToken", [DEFAULT], RUNS_AS("mounts", "missing", "empty"), RUNS_AS("declines")),
+    "lookup: default true": Row(with_context(denies("Equals", True), ACCOUNT, *ACCOUNTS), "found.automountServiceAccountToken || `true`", [KEEP_FALSE], RUNS_AS("mounts", "missing", "empty"), RUNS_AS("declines")),
+    "lookup: absent boolean in CEL": Row(lambda text: cel()("!" + text) + ACCOUNTS, "resource.Get('v1', 'serviceaccounts', 'default', object.spec.serviceAccountName).automountServiceAccountToken", [or_value(None, "true")], RUNS_AS("mounts", "missing", "empty"), RUNS_AS("declines")),
+    "lookup: absent key of a ConfigMap": Row(with_context(denies("Equals", TEAM_TEMPLATE), CONFIG_MAP, settings(other="x")), "found.data.team", [DEFAULT], TEAM("", MISSING, None), TEAM("x", "false")),
+    "lookup: misspelt entry": Row(with_context(denies("Equals", TEAM_TEMPLATE), CONFIG_MAP, settings(team="x")), "founds.data.team || request.namespace", [Edit("did you mean `(.*)`", "founds")], TEAM("x"), NOT_X),
+    "lookup: parent of a subresource": Row(lambda text: [put(*cel("UPDATE", resources=["deployments/scale"], group="apps")(text + FEW), "spec/matchConstraints/objectSelector", {} if text else {"matchLabels": {"team": "x"}}), placed("default", put(deployment(), "metadata/labels/team", "x"))], "", [Edit(r"look the parent up with (\S+)\(\)", new=r"\1('apps/v1', 'deployments', request.namespace, request.name).metadata.?labels.team.orValue('') != 'x' || ")], scaling(5), scaling(4, 0, MISSING)),
+    "default in a context variable": Row(lambda text: with_context(denies("Equals", True), {"variable": {"jmesPath": text}})("found"), "request.object.spec.automountServiceAccountToken || `true`", [KEEP_FALSE], TOKEN(True, MISSING, None), TOKEN(False)),
+    # Exceptions. The good objects are the exempt ones.
+    "exception: misspelt field": Row(excepting, "!object.spec.?hostPid.orValue(false)", [Edit("did you mean `(.*)`", "hostPid")], HOST_PID(True) + as_deployments(HOST_PID(True)), HOST_PID(False, MISSING, None) + as_deployments(BARE)),
+    "exception: field of the controller": Row(excepting, "object.spec.replicas == 0", [Edit("test `(.*)` in the same expression", "object.spec", r"\1 == 'Deployment' && object.spec")], REPLICAS(1, MISSING, None) + BARE, REPLICAS(0)),
+    "exception: annotation without labels": Row(lambda text: excepting("!has(object.spec.hostPID)", annotations=text), POD_METADATA, [Edit("^remove it$", new="{}")], as_deployments(HOST_PID(True)), as_deployments(HOST_PID(False, MISSING, None))),
+    "exception: annotation for a policy on controllers": Row(lambda text: excepting(OWN_TEAM + " == 'x'", DEPLOYMENTS, text), POD_METADATA, [Edit("remove it, and give the controller the same label", new="{}")], having("metadata/labels/team", deployment)("a", "", MISSING, None), having("metadata/labels/team", deployment)("x")),
+    "exception: default true": Row(excepting_classic(False), "request.object.spec.automountServiceAccountToken || `true`", [KEEP_FALSE], TOKEN(True, MISSING, None), TOKEN(False)),
+    "exception: bare true": Row(excepting_classic(False), "request.object.spec.automountServiceAccountToken || true", [KEEP_FALSE], TOKEN(True, MISSING, None), TOKEN(False)),
+    "exception: misspelt field of a variable": Row(excepting_classic("x"), "request.object.metadata.lables.team || ''", [Edit("did you mean `(.*)`", "lables")], NOT_X, TEAM("x")),
+    # Templates in a ConfigMap.
+    "template: whole value": Row(lambda text: with_templates(text, team=TEAM_TEMPLATE), "{{ found.data.team }}", [PLAIN_READ], TEAM("x"), NOT_X),
+    "template: default": Row(lambda text: with_templates(text, team=TEAM_TEMPLATE), "team-{{ found.data.team || '' }}", [PLAIN_READ], TEAM("x"), NOT_X),
+    "template: absent template": Row(lambda text: with_templates("team-{{ found.data.team }}", **{text: TEAM_TEMPLATE}), "other", [Edit("add `(.*?)` to the ConfigMap")], TEAM("x"), NOT_X),
+    # Generate rules.
+    "generate: random value": Row(lambda text: generating_classic("random('[a-z]{8}')", text), "[CREATE, UPDATE]", [ONLY_CREATE], updating(widget(), SETTING(1)), SETTING(MISSING), generates=True),
+    "generate: requester in CEL": Row(lambda text: generating_cel("request.userInfo.username", text), "[CREATE, UPDATE]", [ONLY_CREATE], updating(pod(), TEAM("a")), BARE, generates=True),
+    "generate: absent field": Row(lambda text: generating_classic(text, wanted=False), "request.object.spec.setting", [DEFAULT], SETTING(True, MISSING, None, 0, ""), SETTING(False), generates=True),
+    "generate: default true": Row(lambda text: generating_classic(text, wanted=True), "request.object.spec.setting || `true`", [KEEP_FALSE], SETTING(False, 0, ""), SETTING(True, MISSING, None), generates=True),
+    "generate: absent label in CEL": Row(generating_cel, "object.metadata.labels.team", [or_value(None, "''")], [], NOT_X, generates=True),
     # Gaps.
     "gap: init containers in a pattern": Row(rule, f"validate: {{pattern: {{spec: {{containers: {IMAGES}}}}}}}", [Edit("check initContainers too, as `(.*?)`", "containers:", rf"\1: {IMAGES}, containers:")], [pod(image="other:1"), *INIT(THEIRS)], INIT(MISSING, None, [], OURS), "gaps"),
     "gap: debug containers in a pattern": Row(rule, f"validate: {{pattern: {{spec: {{containers: {IMAGES}}}}}}}", [Edit("check ephemeralContainers too, as `(.*?)`", "containers:", rf"\1: {IMAGES}, containers:")], [pod(image="other:1"), *debugging(THEIRS)], BARE + debugging(OURS), "gaps"),
@@ -401,6 +542,15 @@ class FollowedHints(Scenario):
             answer = self.cli("review p.yaml --request -", int(are_denied), stdin=request.review())
             self.assertNotRegex(answer, "no such key|Unknown key|resulted in error")
 
+    def expect_generated(self, cases, is_generated):
+        for case in cases:
+            request = case if isinstance(case, Request) else Request("CREATE", case, None)
+            self.write("r.yaml", request.new)
+            self.write("old.yaml", request.old)
+            flags = "--operation UPDATE --old old.yaml" if request.old else ""
+            output = self.cli(f"apply p.yaml -r r.yaml --allow-empty {flags}", 0, "error: 0")
+            self.assertEqual("ConfigMap/default/made" in output, is_generated, (case, output))
+
     def follow(self, row):
         text = row.text
         for edit in row.edits:
@@ -415,6 +565,10 @@ class FollowedHints(Scenario):
             text = new if edit.old is None else text.replace(edit.old, new)
         self.write("p.yaml", *row.build(text))
         self.cli("check p.yaml", 0, row.warning, f"0 errors, {int(bool(row.warning))} warning")
+        if row.generates:
+            self.expect_generated(row.bad, is_generated=False)
+            self.expect_generated(row.good, is_generated=True)
+            return
         self.expect(row.bad, are_denied=True)
         self.expect(row.good, are_denied=False)
         if row.source == "gaps":
@@ -471,6 +625,17 @@ class ReplacedFalse(Scenario):
         ):
             self.assertTrue(self.warns(*documents), documents)
         self.cli("check p.yaml --strict", 1, "spec.conditions.all[0].key", "1 warning")
+
+    def test_it_follows_a_context_variable(self):
+        source = self.FIELD + " || ''"
+        for variable in {"jmesPath": source}, {"value": "{{ " + source + " }}"}:
+            for key, value, warns in ("found", False, True), ("found", True, False), ("found == `false`", True, True):
+                policy = with_context(denies("Equals", value), {"variable": variable})(key)
+                self.assertEqual(self.warns(*policy), warns, policy)
+        (policy,) = with_context(denies_container("Equals", False), {"variable": {"jmesPath": source}})("found")
+        self.assertTrue(self.warns(policy))
+        inner = [{"name": "found", "variable": {"value": True}}]
+        self.assertFalse(self.warns(put(policy, "spec/rules/0/validate/foreach/0/context", inner)))
 
     def test_it_spares_what_cannot_be_false(self):
         for key in LABELS + "team || ''", "element.workingDir || `true`", "contains(element.name, 'a') || `true`":
