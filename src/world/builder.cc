@@ -46,16 +46,18 @@ base::SourceSpan SpanOf(const Document& document) {
   return document.source.text().empty() ? base::SourceSpan() : document.Locate({});
 }
 
-// Returns false if no limit can belong to another environment than a manifest. The run then needs
-// no view for each file, which takes time.
-bool MayNameSeveralEnvironments(const std::set<std::string>& limit_files,
+// Returns false if none of `files` can belong to another environment than a manifest. The run then
+// needs no view for each file, which takes time.
+bool MayNameSeveralEnvironments(const FileNames& files,
                                 const std::vector<input::DocumentStream*>& streams) {
+  if (files.empty()) return false;
   std::set<std::string_view> names;
-  for (const std::string& file : limit_files) AddEnvironmentsOfPath(AbsoluteSource(file), names);
-  if (names.empty()) return false;
   AddEnvironmentsOfPath(AbsoluteName("."), names);
+  for (const std::string& file : files) AddEnvironmentsOfPath(input::RenderedSource(file), names);
+  if (names.empty()) return false;
   for (const input::DocumentStream* stream : streams) {
     for (const input::InputFile& file : stream->files()) {
+      if (names.size() > 1) return true;
       if (file.path == "-") return true;  // its documents may name their own files
       AddEnvironmentsOfPath(input::RenderedSource(file.path), names);
     }
@@ -89,7 +91,9 @@ struct Builder::State {
   ContentHash kinds;                                // of the CustomResourceDefinitions alone
   std::string folder = ".";                         // of the document that names files
   std::map<std::string_view, Document> given_crds;  // not under test; valid until Build
-  std::set<std::string> limit_files;                // the files with LimitRanges or ResourceQuotas
+  // Build empties each of these sets if none of its files can belong to another environment.
+  FileNames limit_files;     // the files with LimitRanges or ResourceQuotas
+  FileNames manifest_files;  // the files under test whose objects lookups may find
 };
 
 Builder::Builder(Options options) : options_(std::move(options)), policies_(options_.known) {
@@ -191,7 +195,9 @@ bool Builder::IsWanted(const Document& document, Given given) {
   if (standing == Standing::kDoubtful) {
     repeated_.Add(KindAndName(document), document.Locate({}));
   }
-  return standing == Standing::kFirst || standing == Standing::kVariant;
+  if (standing != Standing::kFirst && standing != Standing::kVariant) return false;
+  if (given == Given::kResource && has_nearest) state_->manifest_files.emplace(document.file);
+  return true;
 }
 
 void Builder::Define(const Document& document, Given given) {
@@ -546,8 +552,8 @@ std::shared_ptr<const engine::Snapshot> Builder::Build() {
     }
   }
   KeepResourcesThatPoliciesRead();
-  if (MayNameSeveralEnvironments(state_->limit_files, streams_)) {
-    for (const std::string& file : state_->limit_files) objects_.AddLimit(file);
+  for (FileNames* files : {&state_->limit_files, &state_->manifest_files}) {
+    if (!MayNameSeveralEnvironments(*files, streams_)) files->clear();
   }
   objects_.Finish();
   ReportCollected();
@@ -570,9 +576,11 @@ std::shared_ptr<const engine::Snapshot> Builder::Build() {
 }
 
 std::unique_ptr<View> Builder::ViewFrom(std::string_view file) const {
-  if (!objects_.depends_on_viewer() && !objects_.has_placed_limits()) return nullptr;
+  if (!objects_.depends_on_viewer() && state_->limit_files.empty() &&
+      state_->manifest_files.empty())
+    return nullptr;
   return MakeView(file, objects_.depends_on_viewer() ? &objects_.environments() : nullptr,
-                  state_->namespaces, state_->params, state_->kyverno);
+                  state_->manifest_files, state_->namespaces, state_->params, state_->kyverno);
 }
 
 }  // namespace portcullis::world

@@ -35,6 +35,8 @@ void Builder::ForEachVariant(const input::Document& document, const TakeVariant&
   const bool is_exception = document.role == input::DocumentRole::kException;
   const std::vector<doc::Value> variants = variants_(document, is_exception ? arena_ : scratch);
   if (variants.empty()) return take(document, /*is_repeated=*/false);
+  if (auto warning = PooledLimitsWarning(document, variants))
+    Report(input::Severity::kWarning, *std::move(warning));
   const bool is_part_of_policies = (is_exception && options_.exceptions_within_resources) ||
                                    IsGlobalContextEntry(document.api_version, document.kind);
   input::Document substituted = document;

@@ -59,18 +59,18 @@ std::pair<std::string, std::string> EnvironmentsBelowFork(std::string_view a, st
 
 }  // namespace
 
-LimitPlacement PlacementOfLimit(std::string_view pod_file, std::string_view limit_file) {
-  if (limit_file.empty() || limit_file == pod_file) return LimitPlacement::kShared;
-  const std::string pod = AbsoluteSource(pod_file);
-  const std::string limit = AbsoluteSource(limit_file);
-  const std::size_t shared = SharedDirectoryLength(pod, limit);
-  if (AreOtherEnvironments(EnvironmentOfFirstDirectory(std::string_view(pod).substr(shared)),
-                           EnvironmentOfFirstDirectory(std::string_view(limit).substr(shared))))
-    return LimitPlacement::kOtherCluster;
-  return AreOtherEnvironments(EnvironmentOfAnyDirectory(PartBelow(pod, shared)),
-                              EnvironmentOfAnyDirectory(PartBelow(limit, shared)))
-             ? LimitPlacement::kDoubtful
-             : LimitPlacement::kShared;
+FilePlacement PlacementOfFile(std::string_view viewer, std::string_view file) {
+  if (file.empty() || file == viewer) return FilePlacement::kShared;
+  const std::string from = AbsoluteSource(viewer);
+  const std::string to = AbsoluteSource(file);
+  const std::size_t shared = SharedDirectoryLength(from, to);
+  if (AreOtherEnvironments(EnvironmentOfFirstDirectory(std::string_view(from).substr(shared)),
+                           EnvironmentOfFirstDirectory(std::string_view(to).substr(shared))))
+    return FilePlacement::kOtherCluster;
+  return AreOtherEnvironments(EnvironmentOfAnyDirectory(PartBelow(from, shared)),
+                              EnvironmentOfAnyDirectory(PartBelow(to, shared)))
+             ? FilePlacement::kDoubtful
+             : FilePlacement::kShared;
 }
 
 bool MayShareEnvironment(std::string_view a, std::string_view b) {
@@ -127,11 +127,6 @@ Environments::Relation Environments::Between(std::string_view viewer, std::strin
   const auto [one, other] = EnvironmentsBelowFork(AbsoluteName(viewer), AbsoluteName(file));
   if (!AreOtherEnvironments(one, other)) return Relation::kOne;
   return conflicts_.contains(std::minmax(one, other)) ? Relation::kOther : Relation::kDoubtful;
-}
-
-void NamedObjects::AddLimit(std::string_view file) {
-  has_placed_limits_ =
-      has_placed_limits_ || !EnvironmentOfAnyDirectory(AbsoluteSource(file)).empty();
 }
 
 NamedObjects::Standing NamedObjects::Add(const input::Document& document, std::string key,

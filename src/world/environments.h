@@ -8,7 +8,7 @@
 // clusters, and a list for an object of `prod` leaves out `dev`. Otherwise they may be namespaces
 // of one cluster: nothing is left out, and a warning says so.
 //
-// The LimitRanges and ResourceQuotas that a Pod meets follow a stricter rule: PlacementOfLimit.
+// The LimitRanges and ResourceQuotas that a Pod meets follow a stricter rule: PlacementOfFile.
 //
 // Filled while a world is built; then reading is thread-safe.
 
@@ -29,18 +29,22 @@ inline bool IsLimitKind(std::string_view api_version, std::string_view kind) {
   return (kind == "LimitRange" || kind == "ResourceQuota") && api_version == "v1";
 }
 
-// Says whether a limit belongs to the cluster of a Pod. Only directories whose whole name is an
-// environment count, so `live-chat` does not. `prod` and `production` are the same environment.
-enum class LimitPlacement : std::uint8_t {
-  // The limit applies to the Pod.
+// Says whether a file belongs to the cluster of the manifest that is being checked, the viewer.
+// Only directories whose whole name is an environment count, so `live-chat` does not. `prod` and
+// `production` are the same environment.
+enum class FilePlacement : std::uint8_t {
+  // The paths do not name different environments.
   kShared,
-  // The limit applies, but the paths name different environments after they have divided, as
-  // apps/prod and infra/dev do.
+  // The paths name different environments after they have divided, as apps/prod and infra/dev do.
+  // Using an object of the file gives a warning.
   kDoubtful,
-  // The paths divide at the directories of different environments, so the limit is left out.
+  // The paths divide at the directories of different environments. Pods do not meet the file's
+  // limits, and using any other object of the file gives a warning.
   kOtherCluster,
 };
-LimitPlacement PlacementOfLimit(std::string_view pod_file, std::string_view limit_file);
+FilePlacement PlacementOfFile(std::string_view viewer, std::string_view file);
+
+using FileNames = std::set<std::string, std::less<>>;
 
 // Returns true if the two absolute paths do not name different environments after they divide.
 bool MayShareEnvironment(std::string_view a, std::string_view b);
@@ -83,13 +87,9 @@ class NamedObjects {
   // apart.
   Standing Add(const input::Document& document, std::string key, bool under_test, bool has_nearest);
 
-  // Records the file of a LimitRange or ResourceQuota.
-  void AddLimit(std::string_view file);
   // Call it when all objects were added.
   void Finish() { environments_.Finish(); }
 
-  // Returns true if some limit lies in the directory of an environment.
-  bool has_placed_limits() const { return has_placed_limits_; }
   // Several objects under test have one name, or belong to several environments.
   bool depends_on_viewer() const { return has_variants_ || environments_.several(); }
   const Environments& environments() const { return environments_; }
@@ -106,7 +106,6 @@ class NamedObjects {
   std::map<std::string, First> objects_;
   Environments environments_;
   bool has_variants_ = false;
-  bool has_placed_limits_ = false;
 };
 
 }  // namespace portcullis::world

@@ -7,6 +7,7 @@
 // the first. The functions are pure.
 
 #include <functional>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -28,6 +29,12 @@ const doc::Value* EarlierNamesake(std::span<const doc::Value> variants, const do
 // Returns true if the API server would treat Pods differently with these two variants: they are
 // LimitRanges or ResourceQuotas with different specs, or Namespaces with different labels.
 bool DifferForPods(const doc::Value& a, const doc::Value& b);
+
+// Returns a warning if the document is a LimitRange or ResourceQuota, and two of its variants have
+// the same namespace, but different names and specs. Pods meet both, although the variants may be
+// meant for different clusters.
+std::optional<base::Error> PooledLimitsWarning(const input::Document& document,
+                                               std::span<const doc::Value> variants);
 
 // Returns the warning that only the first variant of the object at `span` is used.
 base::Error FirstVariantWarning(base::SourceSpan span);

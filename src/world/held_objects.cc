@@ -23,23 +23,32 @@ const HeldObject& Viewpoint::Nearest(const HeldChain& chain) {
   return NearestOf(all);
 }
 
+const HeldObject& Viewpoint::Get(const HeldChain& chain) {
+  const HeldObject& held = Nearest(chain);
+  if (manifests_.contains(held.file)) RecordIfForeign(held);
+  return held;
+}
+
 const HeldObject* Viewpoint::NearestLimit(const HeldChain& chain) {
   if (chain.first->file.empty()) return chain.first;
   std::vector<const HeldObject*> candidates;
   for (const HeldObject* held = chain.first; held != nullptr; held = held->next) {
-    if (PlacementOf(*held) != LimitPlacement::kOtherCluster) candidates.push_back(held);
+    if (PlacementOf(*held) != FilePlacement::kOtherCluster) candidates.push_back(held);
   }
   if (candidates.empty()) return nullptr;
   const HeldObject* limit = candidates.size() == 1 ? candidates.front() : &NearestOf(candidates);
-  if (PlacementOf(*limit) == LimitPlacement::kDoubtful &&
-      std::ranges::count(doubtful_limits_, limit) == 0)
-    doubtful_limits_.push_back(limit);
+  RecordIfForeign(*limit);
   return limit;
 }
 
-LimitPlacement Viewpoint::PlacementOf(const HeldObject& limit) {
-  const auto [known, is_new] = placements_.try_emplace(limit.file);
-  if (is_new) known->second = PlacementOfLimit(file_, limit.file);
+void Viewpoint::RecordIfForeign(const HeldObject& held) {
+  if (PlacementOf(held) != FilePlacement::kShared && std::ranges::count(foreign_, &held) == 0)
+    foreign_.push_back(&held);
+}
+
+FilePlacement Viewpoint::PlacementOf(const HeldObject& held) {
+  const auto [known, is_new] = placements_.try_emplace(held.file);
+  if (is_new) known->second = PlacementOfFile(file_, held.file);
   return known->second;
 }
 
@@ -75,6 +84,7 @@ const HeldObject& Viewpoint::NearestOf(std::span<const HeldObject* const> candid
 
 bool Viewpoint::Lists(const HeldObject& held) {
   using Relation = Environments::Relation;
+  if (environments_ == nullptr && manifests_.contains(held.file)) RecordIfForeign(held);
   if (held.file.empty() || environments_ == nullptr) return true;
   const auto [known, is_new] = relations_.try_emplace(held.file, Relation::kOne);
   if (is_new) known->second = environments_->Between(file_, held.file);

@@ -69,13 +69,16 @@ Nearness NearnessOf(std::string_view viewer, std::string_view file);
 // The file of an object under test. Remembers where it could not tell which object is meant.
 class Viewpoint {
  public:
-  // `environments` is borrowed. If it is null, lists leave out nothing but limits.
-  Viewpoint(std::string_view file, const Environments* environments)
-      : file_(file), environments_(environments) {}
+  // All arguments are borrowed. If `environments` is null, lists leave out nothing but limits.
+  // `manifests` are the files under test whose objects may belong to another environment.
+  Viewpoint(std::string_view file, const Environments* environments, const FileNames& manifests)
+      : file_(file), environments_(environments), manifests_(manifests) {}
 
   // The object of the chain that is meant here. Of equally near ones, that which is nearest to the
   // preferred file counts, and else the first.
   const HeldObject& Nearest(const HeldChain& chain);
+  // Like Nearest, for a lookup by name. It records the object if it belongs to another environment.
+  const HeldObject& Get(const HeldChain& chain);
   // Like Nearest, for a LimitRange or ResourceQuota. Returns null if all objects of the chain
   // belong to other clusters.
   const HeldObject* NearestLimit(const HeldChain& chain);
@@ -95,20 +98,21 @@ class Viewpoint {
   std::vector<const HeldObject*> TakeUnusedVariants() {
     return std::exchange(unused_variants_, {});
   }
-  // Returns the limits that were used since the last call, but may belong to another cluster.
-  std::vector<const HeldObject*> TakeDoubtfulLimits() {
-    return std::exchange(doubtful_limits_, {});
-  }
+  // Returns the objects that were used since the last call, but lie in the directory of another
+  // environment.
+  std::vector<const HeldObject*> TakeForeignObjects() { return std::exchange(foreign_, {}); }
 
  private:
   const HeldObject& NearestOf(std::span<const HeldObject* const> candidates);
-  LimitPlacement PlacementOf(const HeldObject& limit);
+  FilePlacement PlacementOf(const HeldObject& held);
+  void RecordIfForeign(const HeldObject& held);
 
   std::string_view file_;
   const Environments* environments_;
-  std::map<std::string_view, LimitPlacement> placements_;  // by the file of the limit
+  const FileNames& manifests_;
+  std::map<std::string_view, FilePlacement> placements_;  // by the file of the object
   std::vector<const HeldObject*> unused_variants_;
-  std::vector<const HeldObject*> doubtful_limits_;
+  std::vector<const HeldObject*> foreign_;
   std::map<std::string_view, Environments::Relation> relations_;  // of files that were asked for
   std::string_view preferred_;
   std::vector<const HeldObject*> rivals_;

@@ -93,7 +93,7 @@ const HeldChain* DocumentKyvernoContext::FindIn(const Target& target, std::strin
 }
 
 const HeldObject& DocumentKyvernoContext::Chosen(const HeldChain& objects) const {
-  return from_ == nullptr ? *objects.first : from_->Nearest(objects);
+  return from_ == nullptr ? *objects.first : from_->Get(objects);
 }
 
 // The object as a server would give it.
@@ -199,7 +199,7 @@ Lookup DocumentKyvernoContext::ListResources(const ResourceName& resource, std::
   std::vector<Value> items;
   for (const auto& [key, objects] : *target.objects) {
     if (!ns.empty() && !IsIn(target, key.first, ns)) continue;
-    const HeldObject& held = Chosen(objects);
+    const HeldObject& held = from_ == nullptr ? *objects.first : from_->Nearest(objects);
     if (from_ != nullptr && !from_->Lists(held)) continue;
     const Value object = Served(target, held, resource.as_written, arena);
     if (HasLabels(object, labels)) items.push_back(object);

@@ -17,7 +17,7 @@ void AddTo(HeldChain& chain, const doc::Value& object, const base::SourceSpan& s
 }
 
 const HeldObject& Chosen(const HeldChain& chain, Viewpoint* from) {
-  return from == nullptr ? *chain.first : from->Nearest(chain);
+  return from == nullptr ? *chain.first : from->Get(chain);
 }
 
 std::string& GivenDefaultNamespace() {
@@ -107,7 +107,8 @@ std::vector<doc::Value> DocumentParams::List(std::string_view api_version, std::
         out.push_back(data_->held_.Stored(*limit, api_version));
       continue;
     }
-    const HeldObject& held = Chosen(entry->objects, from_);
+    const HeldObject& held =
+        from_ == nullptr ? *entry->objects.first : from_->Nearest(entry->objects);
     if (from_ == nullptr || from_->Lists(held))
       out.push_back(data_->held_.Stored(held, api_version));
   }

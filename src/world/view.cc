@@ -28,24 +28,26 @@ base::Error GivenBefore(const HeldObject& held) {
   return note;
 }
 
-base::Error DoubtfulLimitWarning(const HeldObject& limit) {
-  base::Error warning(base::ErrorCode::kDuplicate,
-                      std::string(limit.written.StringAt("kind"))
-                          .append(" ")
-                          .append(doc::MapAt(limit.written, "metadata").StringAt("name"))
-                          .append(" was applied to Pods in the directory of another environment"));
-  warning.span = limit.span();
-  warning.hint = kOneAtATime;
+base::Error ForeignObjectWarning(const HeldObject& held) {
+  base::Error warning(
+      base::ErrorCode::kDuplicate,
+      std::string(held.written.StringAt("kind"))
+          .append(" ")
+          .append(doc::MapAt(held.written, "metadata").StringAt("name"))
+          .append(" was used for manifests in the directory of another environment"));
+  warning.span = held.span();
+  warning.hint = "if the environments share it, move it to a shared directory; otherwise " +
+                 std::string(kOneAtATime);
   return warning;
 }
 
 class StateView final : public View {
  public:
-  StateView(std::string_view file, const Environments* environments,
+  StateView(std::string_view file, const Environments* environments, const FileNames& manifests,
             const DocumentNamespaces& namespaces, const DocumentParams& params,
             const DocumentKyvernoContext& kyverno)
       : file_(file),
-        viewpoint_(file_, environments),
+        viewpoint_(file_, environments, manifests),
         namespaces_(namespaces, &viewpoint_),
         params_(params, &viewpoint_),
         kyverno_(kyverno, &viewpoint_) {}
@@ -70,8 +72,8 @@ class StateView final : public View {
       out.push_back(GivenBefore(*viewpoint_.doubtful()[told_]));
     for (const HeldObject* variant : viewpoint_.TakeUnusedVariants())
       out.push_back(FirstVariantWarning(variant->span()));
-    for (const HeldObject* limit : viewpoint_.TakeDoubtfulLimits())
-      out.push_back(DoubtfulLimitWarning(*limit));
+    for (const HeldObject* held : viewpoint_.TakeForeignObjects())
+      out.push_back(ForeignObjectWarning(*held));
     if (const auto rivals = viewpoint_.TakeRivals(); !rivals.empty())
       out.push_back(GivenBefore(*rivals.back()));
     if (const std::string_view mixed = viewpoint_.mixed_file(); !mixed.empty()) {
@@ -99,9 +101,10 @@ class StateView final : public View {
 }  // namespace
 
 std::unique_ptr<View> MakeView(std::string_view file, const Environments* environments,
-                               const DocumentNamespaces& namespaces, const DocumentParams& params,
+                               const FileNames& manifests, const DocumentNamespaces& namespaces,
+                               const DocumentParams& params,
                                const DocumentKyvernoContext& kyverno) {
-  return std::make_unique<StateView>(file, environments, namespaces, params, kyverno);
+  return std::make_unique<StateView>(file, environments, manifests, namespaces, params, kyverno);
 }
 
 }  // namespace portcullis::world

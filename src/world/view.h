@@ -31,10 +31,10 @@ class View {
   virtual std::vector<base::Error> TakeDoubts() = 0;
 };
 
-// All is borrowed. `environments` may be null, as for a Viewpoint.
+// All is borrowed. The first three arguments are those of a Viewpoint.
 std::unique_ptr<View> MakeView(std::string_view file, const Environments* environments,
-                               const DocumentNamespaces& namespaces, const DocumentParams& params,
-                               const DocumentKyvernoContext& kyverno);
+                               const FileNames& manifests, const DocumentNamespaces& namespaces,
+                               const DocumentParams& params, const DocumentKyvernoContext& kyverno);
 
 }  // namespace portcullis::world
 

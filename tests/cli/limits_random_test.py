@@ -7,7 +7,7 @@ import shutil
 
 from limit_samples import NEEDS_LIMIT, LimitScenario, app, at_most, defaults, flux, generating, namespace, placed, quota
 from policy_samples import with_spec
-from scenario import ROUNDS, obj, validating
+from scenario import ROUNDS, native, obj, validating
 
 DRAWS = 6 * ROUNDS
 PODS_OF_BASELINE = {"pod-security.kubernetes.io/enforce": "baseline"}
@@ -25,6 +25,8 @@ UNIQUE_HOSTS = with_spec(
     ),
     matchConstraints={"resourceRules": [INGRESSES]},
 )
+NO_TOKEN = native("no-token", "!has(object.spec.volumes)")
+NO_PRIORITY = native("no-priority", "object.spec.?priority.orValue(0) == 0")
 
 
 class Parts(LimitScenario):
@@ -52,10 +54,12 @@ class Parts(LimitScenario):
         return {name: ["tenant", f"flux/{name}", f"apps/{name}"] for name in tenants}
 
     def draw_clusters(self):
-        """Flux deploys one LimitRange to two clusters, whose bounds may differ."""
-        self.write("base/all.yaml", namespace(), at_most("${MOST}"))
+        """Flux deploys one LimitRange to two clusters, whose bounds and names for it may differ."""
+        limit_name = self.random.choice(["bounds", "bounds-${CLUSTER}"])
+        self.write("base/all.yaml", namespace(), at_most("${MOST}", limit_name))
         for name in "east", "west":
-            self.write(f"{name}/release.yaml", flux(name, "./base", MOST=self.random.choice(["512Mi", "2Gi"])))
+            most = self.random.choice(["512Mi", "2Gi"])
+            self.write(f"{name}/release.yaml", flux(name, "./base", CLUSTER=name, MOST=most))
             self.write_workloads(name, name, "shop")
         return {name: ["base", name] for name in ("east", "west")}
 
@@ -80,6 +84,23 @@ class Parts(LimitScenario):
     def draw_siblings(self):
         names = self.random.choice([("dev", "prod"), ("dev", "prod"), ("dev", "staging", "production"), ("qa", "live")])
         return self.draw_directories(names, self.random.choice(["", "apps/", "test/overlays/"]))
+
+    def draw_definitions(self):
+        """Some directories define an object that Pods depend on, and the others may lack it."""
+        self.write("policy.yaml", *NO_TOKEN, *NO_PRIORITY)
+        definition = self.random.choice(
+            [
+                namespace(labels=PODS_OF_BASELINE),
+                placed("shop", obj("v1", "ServiceAccount", "default", automountServiceAccountToken=False)),
+                obj("scheduling.k8s.io/v1", "PriorityClass", "usual", value=5, globalDefault=True),
+            ]
+        )
+        setup = self.random.choice(["apps", "infra"])
+        for name in "common", "dev", "prod":
+            self.write(f"{setup}/{name}/setup.yaml", obj("v1", "ConfigMap", name), *self.some(definition))
+        for name in "dev", "prod":
+            self.write_workloads(f"apps/{name}", name, "shop")
+        return {name: sorted({f"{setup}/common", f"{setup}/{name}", f"apps/{name}"}) for name in ("dev", "prod")}
 
     def draw_declared(self):
         parts = self.draw_directories(("east", "west"), "clusters/")
@@ -132,6 +153,9 @@ class Parts(LimitScenario):
 
     def test_sibling_directories(self):
         self.compare_with_parts(self.draw_siblings)
+
+    def test_objects_that_an_environment_lacks(self):
+        self.compare_with_parts(self.draw_definitions)
 
     def test_declared_environments(self):
         self.compare_with_parts(self.draw_declared)

@@ -7,6 +7,7 @@ from policy_samples import deny, with_spec
 from scenario import classic, native, obj, validating
 
 FIRST_IS_USED = "substitute different values here"
+FOREIGN = "was used for manifests in the directory of another environment"
 RUN = "policy.yaml -r repo --check-pods"
 
 
@@ -50,9 +51,32 @@ class Directories(LimitScenario):
     def test_a_limit_below_another_environment_elsewhere_applies_with_a_warning(self):
         self.write("repo/apps/prod/web.yaml", app())
         self.write("repo/infra/dev/limit.yaml", defaults())
-        self.cli(f"apply {RUN} --strict", 3, "LimitRange defaults was applied to Pods", "environments")
+        self.cli(f"apply {RUN} --strict", 3, "LimitRange defaults " + FOREIGN, "environments")
         self.write("repo/infra/prod/limit.yaml", defaults(memory="1Gi"))
         self.cli(f"apply {RUN} --strict", 0)
+
+    def test_an_object_that_only_another_environment_defines_gives_a_warning(self):
+        settings = placed("shop", obj("v1", "ConfigMap", "settings"))
+        policy, binding = native("p", "params != null")
+        policy = with_spec(policy, paramKind={"apiVersion": "v1", "kind": "ConfigMap"})
+        required = {"parameterNotFoundAction": "Deny"}
+        cases = [
+            (namespace(), native("p", "namespaceObject.metadata.name == 'shop'")),
+            (placed("shop", obj("v1", "ServiceAccount", "default")), ANY_POD),
+            (settings, [policy, with_spec(binding, paramRef=required | {"name": "settings"})]),
+            (settings, [policy, with_spec(binding, paramRef=required | {"selector": {}})]),
+            (settings, [validating("p", "resource.Get('v1', 'configmaps', 'shop', 'settings').size() > 0")]),
+        ]
+        for number, (one, policies) in enumerate(cases):
+            with self.subTest(case=number):
+                shutil.rmtree(self.root / "repo", ignore_errors=True)
+                self.write("policy.yaml", *policies)
+                self.write("repo/prod/web.yaml", app(kind="Pod"))
+                self.write("repo/dev/one.yaml", one)
+                self.cli("apply policy.yaml -r repo --strict", 3, f"{one['metadata']['name']} {FOREIGN}")
+                self.cli("apply policy.yaml -r repo/prod --params repo/dev --strict", 0)
+                self.write("repo/common/one.yaml", one)
+                self.cli("apply policy.yaml -r repo --strict", 0)
 
     def test_the_working_directory_may_be_one_of_the_environments(self):
         self.write("repo/prod/web.yaml", app())
@@ -84,6 +108,14 @@ class Variants(LimitScenario):
             self.write("repo/tenant/all.yaml", one)
             self.assert_fails(RUN + " --validate strict", "billing", "shop")
             self.cli(f"apply {RUN}", None, absent=FIRST_IS_USED)
+
+    def test_different_limits_of_one_namespace_are_pooled_with_a_warning(self):
+        for inputs in "-r repo", "-r repo/apps.yaml --params repo/tenant":
+            command = f"apply policy.yaml {inputs} --check-pods --strict"
+            self.write("repo/tenant/all.yaml", at_most("${PODS}Gi", "of-${NAME}"))
+            self.cli(command, 3, "checked against all the resulting limits")
+            self.write("repo/tenant/all.yaml", at_most("2Gi", "of-${NAME}"))
+            self.cli(command, 0)
 
     def test_each_tenant_has_its_parameter(self):
         policy, binding = native("owned", "params.data.owner == request.namespace")

@@ -226,6 +226,7 @@ std::vector<Value> Inputs::Substitute(const input::Document& document, base::Are
       sink_.Warning(warning);
     }
   }
+  if (const auto warning = world::PooledLimitsWarning(document, kept)) sink_.Warning(*warning);
   return kept;
 }
 

@@ -72,7 +72,7 @@ bool GeneratedLimits::HasKind(std::string_view kind) const {
 
 // Returns true if the generated limit applies to the manifest that is being evaluated.
 bool LimitOverlay::Counts(const GeneratedLimit& limit) const {
-  if (world::PlacementOfLimit(viewer_.file, limit.file) == world::LimitPlacement::kOtherCluster)
+  if (world::PlacementOfFile(viewer_.file, limit.file) == world::FilePlacement::kOtherCluster)
     return false;
   // If several manifests define the Namespace, use only the limits of the definition that the
   // evaluated manifest sees.
