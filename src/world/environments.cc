@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "input/source_names.h"
 #include "world/content_hash.h"
 #include "world/environment_names.h"
 #include "world/places.h"
@@ -57,10 +58,20 @@ std::pair<std::string, std::string> EnvironmentsBelowFork(std::string_view a, st
   return {EnvironmentOfPath(PartBelow(a, shared)), EnvironmentOfPath(PartBelow(b, shared))};
 }
 
+// Returns true if the names alone show that `viewer` lies in the directory of `file`, or below it.
+// This common case needs no absolute paths, which take time to build.
+bool IsBesideOrBelow(std::string_view viewer, std::string_view file) {
+  const std::string_view directory = file.substr(0, file.rfind('/') + 1);
+  return !directory.empty() && !file.ends_with(input::kRenderedMark) &&
+         viewer.starts_with(directory) &&
+         viewer.find("..", directory.size()) == std::string_view::npos;
+}
+
 }  // namespace
 
 FilePlacement PlacementOfFile(std::string_view viewer, std::string_view file) {
-  if (file.empty() || file == viewer) return FilePlacement::kShared;
+  if (file.empty() || file == viewer || IsBesideOrBelow(viewer, file))
+    return FilePlacement::kShared;
   const std::string from = AbsoluteSource(viewer);
   const std::string to = AbsoluteSource(file);
   const std::size_t shared = SharedDirectoryLength(from, to);

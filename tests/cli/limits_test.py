@@ -81,6 +81,7 @@ class Directories(LimitScenario):
     def test_the_working_directory_may_be_one_of_the_environments(self):
         self.write("repo/prod/web.yaml", app())
         self.write("repo/dev/limit.yaml", defaults())
+        self.assert_fails("policy.yaml -r repo/dev -r repo/dev/../prod --check-pods", "web")
         self.root /= "repo/prod"
         self.assert_fails("../../policy.yaml -r . -r ../dev --check-pods", "web")
 
