@@ -23,7 +23,10 @@ class JmespathWalk {
       case Kind::kField:
         // In `protocol == null` it is a field that nothing has, which gives what the author means.
         if (node.name == "null") return Members::Nothing();
-        if (node.hole >= 0) return {};  // a nested variable gives the name
+        if (current != nullptr && node.hole >= 0) {
+          std::vector<UnknownMember> ignored;  // a nested variable may give any name
+          return current->Member(node.name, ignored);
+        }
         if (current != nullptr) return current->Member(node.name, unknown);
         return Variable(node.name);
       case Kind::kSubexpression:
