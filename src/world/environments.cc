@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "input/source_names.h"
 #include "world/content_hash.h"
 #include "world/environment_names.h"
 #include "world/places.h"
@@ -57,20 +58,30 @@ std::pair<std::string, std::string> EnvironmentsBelowFork(std::string_view a, st
   return {EnvironmentOfPath(PartBelow(a, shared)), EnvironmentOfPath(PartBelow(b, shared))};
 }
 
+// Returns true if the names alone show that `viewer` lies in the directory of `file`, or below it.
+// This common case needs no absolute paths, which take time to build.
+bool IsBesideOrBelow(std::string_view viewer, std::string_view file) {
+  const std::string_view directory = file.substr(0, file.rfind('/') + 1);
+  return !directory.empty() && !file.ends_with(input::kRenderedMark) &&
+         viewer.starts_with(directory) &&
+         viewer.find("..", directory.size()) == std::string_view::npos;
+}
+
 }  // namespace
 
-LimitPlacement PlacementOfLimit(std::string_view pod_file, std::string_view limit_file) {
-  if (limit_file.empty() || limit_file == pod_file) return LimitPlacement::kShared;
-  const std::string pod = AbsoluteSource(pod_file);
-  const std::string limit = AbsoluteSource(limit_file);
-  const std::size_t shared = SharedDirectoryLength(pod, limit);
-  if (AreOtherEnvironments(EnvironmentOfFirstDirectory(std::string_view(pod).substr(shared)),
-                           EnvironmentOfFirstDirectory(std::string_view(limit).substr(shared))))
-    return LimitPlacement::kOtherCluster;
-  return AreOtherEnvironments(EnvironmentOfAnyDirectory(PartBelow(pod, shared)),
-                              EnvironmentOfAnyDirectory(PartBelow(limit, shared)))
-             ? LimitPlacement::kDoubtful
-             : LimitPlacement::kShared;
+FilePlacement PlacementOfFile(std::string_view viewer, std::string_view file) {
+  if (file.empty() || file == viewer || IsBesideOrBelow(viewer, file))
+    return FilePlacement::kShared;
+  const std::string from = AbsoluteSource(viewer);
+  const std::string to = AbsoluteSource(file);
+  const std::size_t shared = SharedDirectoryLength(from, to);
+  if (AreOtherEnvironments(EnvironmentOfFirstDirectory(std::string_view(from).substr(shared)),
+                           EnvironmentOfFirstDirectory(std::string_view(to).substr(shared))))
+    return FilePlacement::kOtherCluster;
+  return AreOtherEnvironments(EnvironmentOfAnyDirectory(PartBelow(from, shared)),
+                              EnvironmentOfAnyDirectory(PartBelow(to, shared)))
+             ? FilePlacement::kDoubtful
+             : FilePlacement::kShared;
 }
 
 bool MayShareEnvironment(std::string_view a, std::string_view b) {
@@ -127,11 +138,6 @@ Environments::Relation Environments::Between(std::string_view viewer, std::strin
   const auto [one, other] = EnvironmentsBelowFork(AbsoluteName(viewer), AbsoluteName(file));
   if (!AreOtherEnvironments(one, other)) return Relation::kOne;
   return conflicts_.contains(std::minmax(one, other)) ? Relation::kOther : Relation::kDoubtful;
-}
-
-void NamedObjects::AddLimit(std::string_view file) {
-  has_placed_limits_ =
-      has_placed_limits_ || !EnvironmentOfAnyDirectory(AbsoluteSource(file)).empty();
 }
 
 NamedObjects::Standing NamedObjects::Add(const input::Document& document, std::string key,
