@@ -73,12 +73,15 @@ void WorkQueue::WaitForTenant(const std::string& key, const std::string& tenant)
   waiting_[tenant].emplace(item.place, &found->first);
 }
 
-// A revocation needs several calls and sometimes a second job. The limit leaves it free jobs, and a
-// larger share of a busy API server.
-bool WorkQueue::HasJobForBacklog() const {
-  constexpr std::size_t kMostJobsBesideRevocation = 2;
-  return !running_.contains(Urgency::kRevocation) ||
-         running_.count(Urgency::kBacklog) < kMostJobsBesideRevocation;
+// A revocation needs several calls and sometimes a second job. These limits leave it free jobs, and
+// a larger share of a busy API server.
+bool WorkQueue::YieldsToRevocation(Urgency urgency) const {
+  using enum Urgency;
+  constexpr std::size_t kMostJobsOfChanges = 5;
+  constexpr std::size_t kMostJobsOfBacklog = 2;
+  if (!running_.contains(kRevocation)) return false;
+  return (urgency == kChange && running_.count(kChange) >= kMostJobsOfChanges) ||
+         (urgency == kBacklog && running_.count(kBacklog) >= kMostJobsOfBacklog);
 }
 
 bool WorkQueue::HasJobForTenants() const {
@@ -101,7 +104,7 @@ void WorkQueue::Unschedule(Item& item) {
 }
 
 const WorkQueue::Due::value_type* WorkQueue::FirstOf(Urgency urgency) const {
-  if (urgency == Urgency::kBacklog && !HasJobForBacklog()) return nullptr;
+  if (YieldsToRevocation(urgency)) return nullptr;
   const Due::value_type* first = nullptr;
   const auto consider = [&](const Due& keys) {
     const auto found = keys.lower_bound({urgency});

@@ -23,7 +23,7 @@ namespace portcullis::controllers {
 // Decides the order of the keys that are due. Revocations start first, then changes, and then the
 // backlog. While repairs wait, they get every second turn beside the backlog, and every sixth turn
 // beside revocations and changes. Keys of the same urgency start in the order in which they became
-// due. While a revocation runs, the backlog gets at most two jobs.
+// due. While a revocation runs, changes get at most five jobs, and the backlog at most two.
 enum class Urgency : std::uint8_t { kRevocation, kChange, kRepair, kBacklog };
 
 class WorkQueue {
@@ -88,7 +88,7 @@ class WorkQueue {
 
   void Schedule(const std::string& key, std::uint64_t delay, Urgency urgency);
   void Unschedule(Item& item);
-  bool HasJobForBacklog() const;
+  bool YieldsToRevocation(Urgency urgency) const;
   bool HasJobForTenants() const;
   bool HasJobFor(const std::string& tenant) const;
   // Returns the earliest key of this urgency for which there is a job, or null.

@@ -104,7 +104,7 @@ TEST(WorkQueue, RepairsTakeTurnsWithAllOtherWork) {
   EXPECT_EQ(uv_loop_close(&loop), 0);
 }
 
-TEST(WorkQueue, TheBacklogGetsTwoJobsBesideARevocation) {
+TEST(WorkQueue, OtherWorkGetsFewerJobsBesideARevocation) {
   uv_loop_t loop;
   uv_loop_init(&loop);
   {
@@ -115,7 +115,10 @@ TEST(WorkQueue, TheBacklogGetsTwoJobsBesideARevocation) {
     for (int key = 0; key < 20; ++key) queue.Add(std::to_string(key));
     queue.Prefer("urgent", Urgency::kRevocation);
     uv_run(&loop, UV_RUN_DEFAULT);
-    EXPECT_EQ(running.size(), 3U);
+    EXPECT_EQ(running.size(), 1U + 2U);
+    for (int key = 20; key < 40; ++key) queue.Prefer(std::to_string(key), Urgency::kChange);
+    uv_run(&loop, UV_RUN_DEFAULT);
+    EXPECT_EQ(running.size(), 1U + 2U + 5U);
     ASSERT_TRUE(running.contains("urgent"));
     running.extract("urgent").mapped()({});
     uv_run(&loop, UV_RUN_DEFAULT);
