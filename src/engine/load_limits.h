@@ -2,7 +2,7 @@
 #define PORTCULLIS_ENGINE_LOAD_LIMITS_H_
 
 // Limits the resources that a server spends on compiling a policy
-// (docs/reference/server-guarantees.md, "Bounded"). One thread loads all policies, and tenants
+// (docs/reference/server-guarantees/limits.md). One thread loads all policies, and tenants
 // write the namespaced ones, so those have lower limits. The lowest limits apply only to a new or
 // changed `spec`, because a policy that is already stored must still load.
 

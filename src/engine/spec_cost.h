@@ -5,7 +5,7 @@
 // The YAML inside a patch or a template counts as part of the `spec`, with each alias expanded.
 // JMESPath expressions and `$( )` references are counted later, just before each is compiled,
 // because references can assemble a variable from several strings.
-// docs/reference/server-guarantees.md lists the limits.
+// docs/reference/server-guarantees/limits.md lists the limits.
 
 #include <cstddef>
 

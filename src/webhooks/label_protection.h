@@ -2,7 +2,7 @@
 #define PORTCULLIS_WEBHOOKS_LABEL_PROTECTION_H_
 
 // Plans the webhooks that keep users from writing the labels by which a generate rule recognises
-// its objects (docs/reference/controller-reference.md, "Protected labels").
+// its objects (docs/reference/controller-reference/labels.md).
 //
 // Their match condition selects only the requests that are to be denied, and the server supplies
 // the message. So they fail closed, and yet an outage blocks nothing else. The functions are pure.

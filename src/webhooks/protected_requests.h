@@ -38,7 +38,7 @@ ProtectedUse ProtectedUseOf(std::span<const match::Rule> rules);
 std::string ProtectedCondition(unsigned classes);
 
 // Decides which policies must not see a request, so that no policy can lock users out of the
-// cluster (docs/reference/server-guarantees.md, "No lock-out"). It is immutable, and borrows the
+// cluster (docs/reference/server-guarantees/lock-out.md). It is immutable, and borrows the
 // policies.
 class Protections {
  public:

@@ -19,8 +19,7 @@ std::string HintForMissingPolicy(const input::Document& referrer, doc::Path path
 
 // Sets the error's hint if the field that the error is about has one of these mistakes:
 // - Its value starts with `!` and has no quotes, so YAML reads the first word as a tag.
-// - A variable has a key that needs quotes, as in `{{ request.object.metadata.labels.cost-center
-// }}`.
+// - A variable has a key that needs quotes, as in `{{ labels.cost-center }}`.
 // - A variable reads `object` or `oldObject` without `request.` before it.
 void AddHintForMissingQuotes(const input::Document& document, base::Error& error);
 

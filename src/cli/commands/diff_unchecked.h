@@ -2,8 +2,8 @@
 #define PORTCULLIS_CLI_COMMANDS_DIFF_UNCHECKED_H_
 
 // Tracks the inputs that the old or the new side of `diff --since` could not check or build, and
-// works out how they affect the exit status (docs/reference/checking-files.md, "Unchecked inputs in
-// diff"). Not thread-safe.
+// works out how they affect the exit status (docs/reference/checking-files/diff.md). Not
+// thread-safe.
 
 #include <functional>
 #include <optional>

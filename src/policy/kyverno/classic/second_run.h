@@ -2,7 +2,7 @@
 #define PORTCULLIS_POLICY_KYVERNO_CLASSIC_SECOND_RUN_H_
 
 // Runs mutate rules a second time, after a later mutation may have changed the object
-// (docs/reference/server-guarantees.md, "Reinvocation"). Only the request's thread uses this code.
+// (docs/reference/server-guarantees/isolation.md). Only the request's thread uses this code.
 
 #include <cstdint>
 #include <memory>

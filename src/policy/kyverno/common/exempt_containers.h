@@ -2,7 +2,7 @@
 #define PORTCULLIS_POLICY_KYVERNO_COMMON_EXEMPT_CONTAINERS_H_
 
 // Hides an object's exempt containers from the checks of a classic or CEL validating rule
-// (docs/reference/evaluation.md, "Exceptions for one container"). Whether the rule applies is
+// (docs/reference/evaluation/containers.md). Whether the rule applies is
 // always decided on the whole object. The rule is evaluated on several variants of the request, and
 // one of the results is chosen. Each call handles one request on one thread, and strings live in
 // the request's arena.
