@@ -7,6 +7,7 @@
 #include "change_history.h"
 #include "example.h"
 #include "model.h"
+#include "namespace_history.h"
 
 namespace portcullis::simulation {
 namespace {
@@ -139,6 +140,32 @@ void AnEditDelaysARevocationOnlyIfItMayBeTheCause() {
   }
 }
 
+// shop-11 takes the team's binding from shop-37, and leaves while a slow write blocks shop-37.
+void ARevocationWaitsForTheFormerTriggerOfItsBinding() {
+  using enum NamespaceAction;
+  Cluster cluster(1, {}, QuietLog());
+  NamespaceActor actor(cluster, {});
+  const auto binding = [&] { return cluster.server().Find("rolebindings/shop-11/members"); };
+  const auto belongs_to = [&](const std::string& ns) {
+    return TriggerUidOf(binding()) == UidOf(cluster.server().Find("namespaces//" + ns));
+  };
+  const auto play = [&](NamespaceAction action, unsigned number) {
+    actor.Play({.action = action, .number = number, .wait = 1000});
+  };
+  play(kToggleTeam, 13);
+  play(kUpdate, 37);
+  const std::string uid = UidOf(binding());
+  cluster.DelayWrites([](const Value& object) -> std::uint64_t {
+    return MetadataField(object, "namespace") == "shop-37" ? 5000 : 0;
+  });
+  play(kRotate, 37);
+  play(kUpdate, 11);
+  Expect(belongs_to("shop-11"));
+  play(kToggleTeam, 11);
+  actor.ComeToRest();
+  Expect(belongs_to("shop-37") && UidOf(binding()) == uid);
+}
+
 void ADeletionDoesNotMutateANamesake() {
   Example e;
   e.BeginAsGiven({});
@@ -201,6 +228,7 @@ void RunWaitingExamples() {
   ARejectedUpdateIsNotCreditedWithAScaling();
   DeletionsDoNotWaitForEachOther();
   AnEditDelaysARevocationOnlyIfItMayBeTheCause();
+  ARevocationWaitsForTheFormerTriggerOfItsBinding();
   ADeletionDoesNotMutateANamesake();
   for (const Form form : {Form::kClassic, Form::kCel})
     ATriggerThatGoesInTheFirstPauseTakesItsObject(form);

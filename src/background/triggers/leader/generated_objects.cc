@@ -494,6 +494,8 @@ void GeneratedObjects::OnAppeared(const ObjectRef& ref, const Seen& after, const
         env_.own_writes.Contains(ref.Key(), after.created.version).value_or(after.is_by_controller);
     known->is_paired = known->is_paired || (former->is_paired && stays_paired);
     known->is_unknown_to_kyverno = former->is_unknown_to_kyverno;
+    known->was_shared = former->was_shared ||
+                        (former->is_paired && before->owner.trigger_uid != after.owner.trigger_uid);
     if (!known->synced.is_known()) known->synced = former->synced;
     callbacks_.moved(before->owner, after.owner, after.uid);
   }

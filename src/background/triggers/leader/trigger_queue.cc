@@ -235,6 +235,8 @@ void TriggerQueue::OnRunEnded(const TriggerJob& run, const controllers::WorkQueu
   work.is_running = false;
   if (work.retried) std::exchange(work.retried, nullptr)({});
   bool retries = run.has_postponed;
+  const bool was_revocation =
+      std::ranges::count(work.running, controllers::Urgency::kRevocation, &Item::urgency) != 0;
   std::size_t number = 0;
   for (Item& item : std::exchange(work.running, {})) {
     const RuleOutcome& outcome = run.outcomes[number];
@@ -242,8 +244,6 @@ void TriggerQueue::OnRunEnded(const TriggerJob& run, const controllers::WorkQueu
       NoteLostTrigger(*item.rule, run.uid);
     Learn(run, run.tasks[number], outcome);
     NoteWaitingDeletions(outcome, item);
-    if (item.is_searched && item.urgency == controllers::Urgency::kRevocation)
-      searches_.StartWithin(0);
     // A conflict or a lost response is routine, so the item keeps its urgency for this many
     // retries, and deletions go on waiting for it.
     constexpr unsigned kRetriesInTurn = 3;
@@ -285,6 +285,8 @@ void TriggerQueue::OnRunEnded(const TriggerJob& run, const controllers::WorkQueu
   if (std::ranges::all_of(work.waiting, only_awaits_jobs)) delay = kWhileJobsAreAwaitedMilliseconds;
   done({retries || is_throttled, delay, UrgencyOf(work)});
   if (work.waiting.empty() && work.failed.empty()) work_.erase(run.uid);
+  // The next job of a revocation is queued before the backlog can take the free jobs.
+  if (was_revocation) AdvanceSearches();
 }
 
 void TriggerQueue::Learn(const TriggerJob& run, const RuleTask& task, const RuleOutcome& outcome) {

@@ -293,8 +293,8 @@ class TriggerQueue {
   bool TakeTurnToRetry(const std::string& uid, const Work& work);
   // Returns true if deleting `object` would be a *revocation*, which ends access and so need not
   // wait for other queued triggers. The object must be an RBAC object inside the Namespace that is
-  // its trigger, this leader must have seen the rule generate it, and the rule's first pass must
-  // have ended.
+  // its trigger, this leader must have seen the rule generate it for this trigger alone,
+  // and the rule's first pass must have ended.
   bool IsRevocable(const ActiveRule& rule, const std::string& uid, const Downstream& object) const;
   bool HasRevocable(const ActiveRule& rule, const std::string& uid) const;
   // Returns the urgency that the causes of a new item call for.

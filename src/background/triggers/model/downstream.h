@@ -137,6 +137,9 @@ struct Downstream {
   bool is_kept = false;
   // Another trigger is waiting for the object's name.
   bool is_awaited = false;
+  // This leader has seen the object pass from one trigger to another. The former one may
+  // still want it, but becomes its `heir` only once the rule has run for that trigger again.
+  bool was_shared = false;
 };
 
 inline constexpr std::string_view kUnclaimedMessage =
