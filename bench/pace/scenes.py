@@ -14,7 +14,7 @@ from large.site import Site
 
 from . import policies
 from .history import Change, Test, revision_of
-from .tenants import EngineEndedError, Tenants, create_at_once, require_running
+from .tenants import EngineEndedError, Tenants, create_at_once, require_running, tenant_names
 
 READS = ("get", "list")
 
@@ -154,7 +154,7 @@ def tenant(tenants: Tenants) -> bool:
 
 def burst(tenants: Tenants) -> bool:
     """Twenty clients create all Namespaces."""
-    tenants.names = [f"team-{number:05}" for number in range(tenants.count)]
+    tenants.names = tenant_names(tenants.count)
     backlog = Backlog(tenants, tenants.history.completion)
     return backlog.play(lambda: create_at_once(tenants.site, [policies.tenant(name) for name in tenants.names]))
 
@@ -165,7 +165,7 @@ def spread(tenants: Tenants, changed: Json, member: str, kind: str, wanted: Json
     def is_current(stored: Json | None) -> bool:
         return stored is not None and stored[member] == wanted
 
-    tenants.restore()
+    tenants.fill()
     backlog = Backlog(tenants, lambda name: tenants.history.first(kind, name, is_current))
     return backlog.play(lambda: tenants.patch(changed, {member: changed[member]}))
 

@@ -1,11 +1,10 @@
 """A cluster in which an engine runs the tenant policy, and the ways to add tenants to it."""
 
 import concurrent.futures
-import json
 from collections.abc import Callable
 
 from large.harness import SceneError, wait
-from large.objects import NAMESPACE, Json, numbered, uid_of_copies
+from large.objects import NAMESPACE, Json
 from large.site import Site
 
 from . import policies
@@ -17,6 +16,10 @@ CLIENTS = 20
 
 class EngineEndedError(SceneError):
     """A process of the engine has exited, for example because it has lost its Lease."""
+
+
+def tenant_names(count: int) -> list[str]:
+    return [f"team-{number:05}" for number in range(count)]
 
 
 def require_running(site: Site) -> None:
@@ -40,7 +43,7 @@ class Tenants:
     def __init__(self, site: Site, policy: Callable[[str], Json], count: int, limit: float) -> None:
         self.site, self.policy, self.count, self.limit = site, policy, count, limit
         self.history = History(site)
-        self.names: list[str] = []  # of the tenants that a burst or `restore` has added, and that still are tenants
+        self.names: list[str] = []  # of the tenants that a burst or `fill` has added, and that still are tenants
         site.create(policies.source("b25l"), policy("20"))
         self.start_engine(NAMESPACE)
 
@@ -65,14 +68,15 @@ class Tenants:
     def patch(self, document: Json, patch: Json) -> Json:
         return self.site.call("PATCH", self.site.api.obj_path(document), patch)
 
-    def restore(self) -> None:
-        """Unless a burst has added the tenants, copies the first one and its objects straight into etcd."""
+    def fill(self) -> None:
+        """Unless a burst has added the tenants, adds them at the pace at which the engine serves them."""
         if self.names:
             return
-        self.site.stop()
-        first = self.site.get(policies.tenant(NAMESPACE))
-        for stored in (first, *(self.site.get(policies.generated(kind, NAMESPACE)) for kind in policies.GENERATED)):
-            text = json.dumps(stored).replace(first["metadata"]["uid"], uid_of_copies(first))
-            self.site.fill(json.loads(text), self.count, self.count)
-        self.names = [numbered(first, number)["metadata"]["name"] for number in range(self.count)]
-        self.start_engine("after-restore")
+        self.names = tenant_names(self.count)
+        for first in range(0, self.count, CLIENTS):
+            self.add_and_await(self.names[first : first + CLIENTS])
+        self.site.settle()
+
+    def add_and_await(self, names: list[str]) -> None:
+        create_at_once(self.site, [policies.tenant(name) for name in names])
+        wait(lambda: all(map(self.history.completion, names)), "the objects of new tenants", pause=0.05)
