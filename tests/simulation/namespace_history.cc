@@ -194,10 +194,13 @@ void NamespaceActor::ComeToRest() {
   // A leader starts, publishes its backlog and saves its checkpoint within this time.
   constexpr std::uint64_t kUntilSavedMilliseconds = 6000;
   constexpr std::uint64_t kLongestWorkMilliseconds = 300'000;
+  // After a crash, a replica that has just started takes the Lease within this time.
+  constexpr std::uint64_t kUntilRecoveredMilliseconds = 25'000;
   cluster_.Heal();
   cluster_.DelayWrites({});
   cluster_.StartReplicas();
-  const std::uint64_t disturbance = disturbed_until_ - std::min(disturbed_until_, cluster_.now());
+  const std::uint64_t disturbance =
+      std::exchange(is_disturbed_, false) ? kUntilRecoveredMilliseconds : 0;
   cluster_.RunFor(std::max(disturbance, std::exchange(longest_delay_milliseconds_, 0)));
   const std::uint64_t end = cluster_.now() + kLongestWorkMilliseconds;
   const auto is_deleting = [this] {
@@ -259,8 +262,6 @@ void NamespaceActor::PlayInBacklog(const NamespaceStep& step, Dice& dice) {
 
 void NamespaceActor::Play(const NamespaceStep& step) {
   using enum NamespaceAction;
-  // After a crash, the Lease expires and the next leader starts within this time.
-  constexpr std::uint64_t kUntilRecoveredMilliseconds = 25'000;
   constexpr std::array kFaults = {Action::kRestart, Action::kCrash, Action::kLag, Action::kHeal};
   Dice dice(step.choices);
   const std::string ns = ShopName(step.number);
@@ -279,7 +280,7 @@ void NamespaceActor::Play(const NamespaceStep& step) {
   if (step.action == kDelayWrites) DelayWrites(dice);
   if (step.action == kStopReplicas) cluster_.StopReplicas();
   if (step.action == kFault) PlayFault(cluster_, kFaults[dice.Below(kFaults.size())]);
-  if (step.action == kFault) disturbed_until_ = cluster_.now() + kUntilRecoveredMilliseconds;
+  if (step.action == kFault) is_disturbed_ = true;
   if (step.action > kFault) PlayInBacklog(step, dice);
   if (step.action != kStopReplicas && dice.Chance(30)) cluster_.StartReplicas();
   cluster_.RunFor(step.wait);

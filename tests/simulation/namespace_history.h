@@ -97,8 +97,8 @@ class NamespaceActor {
   std::vector<UrgentWrite> urgent_writes_;
   std::set<std::uint64_t> rests_;
   std::string revision_;
-  // When the last delayed or disturbed call must have ended, in milliseconds.
-  std::uint64_t disturbed_until_ = 0;
+  // True if there has been a fault since the cluster was last at rest.
+  bool is_disturbed_ = false;
   std::uint64_t longest_delay_milliseconds_ = 0;
   bool has_had_burst_ = false;
   unsigned serial_ = 0;
