@@ -56,6 +56,10 @@ class History:
         changes = self.changes.get((kind, namespace), [])
         return next((one for one in changes if one.revision > after and test(one.stored)), None)
 
+    def has_objects(self, namespace: str) -> bool:
+        """Returns whether a tenant has all its objects now. Kyverno deletes them when a GeneratingPolicy is edited."""
+        return all((changes := self.changes.get((kind, namespace))) and changes[-1].stored for kind in GENERATED)
+
     def completion(self, namespace: str) -> Change | None:
         """Returns the change that gave a tenant the last of its objects."""
         found = [change for kind in GENERATED if (change := self.first(kind, namespace, bool))]

@@ -28,7 +28,13 @@ class KyvernoRelease:
         rendered = render(directory / "chart", "kyverno", VALUES)
         cluster.define([one for one in rendered if one["kind"] == "CustomResourceDefinition"])
         others = (one for one in rendered if one["kind"] not in ("CustomResourceDefinition", "Service"))
-        cluster.create(namespace("kyverno"), *others, admin_binding("kyverno"))
+        # Kyverno reviews its own permissions without its groups, so the binding names each account.
+        accounts = [
+            {"kind": "ServiceAccount", "namespace": "kyverno", "name": one["metadata"]["name"]}
+            for one in rendered
+            if one["kind"] == "ServiceAccount"
+        ]
+        cluster.create(namespace("kyverno"), *others, admin_binding("kyverno") | {"subjects": accounts})
         self.pods: dict[str, Json] = {
             one["metadata"]["name"]: one["spec"]["template"]["spec"] for one in rendered if one["kind"] == "Deployment"
         }

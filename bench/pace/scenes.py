@@ -72,7 +72,7 @@ class Backlog:
     def victim(self, taken: list[str]) -> str:
         """Chooses a tenant that has its objects, and if possible one whose turn has not come."""
         candidates = [*self.done, *self.waiting()]
-        return next(name for name in reversed(candidates) if name not in taken and self.history.completion(name))
+        return next(name for name in reversed(candidates) if name not in taken and self.history.has_objects(name))
 
     def repair(self, name: str) -> Disturbance:
         site, deny = self.tenants.site, policies.generated("NetworkPolicy", name)
@@ -181,4 +181,5 @@ def rotation(tenants: Tenants) -> bool:
     return spread(tenants, source, "data", "Secret", source["data"])
 
 
-SCENES = {scene.__name__: scene for scene in (tenant, burst, edit, rotation)}
+# The edit comes last, because Kyverno stays busy for long after it.
+SCENES = {scene.__name__: scene for scene in (tenant, burst, rotation, edit)}
