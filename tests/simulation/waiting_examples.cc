@@ -1,4 +1,4 @@
-// Refused writes and waiting requests that the seeded histories do not reach.
+// Refused writes, waiting requests and waiting deletions that the seeded histories rarely reach.
 
 #include <cstdint>
 #include <string>
@@ -8,6 +8,7 @@
 #include "example.h"
 #include "model.h"
 #include "namespace_history.h"
+#include "team_cluster.h"
 
 namespace portcullis::simulation {
 namespace {
@@ -166,6 +167,43 @@ void ARevocationWaitsForTheFormerTriggerOfItsBinding() {
   Expect(belongs_to("shop-37") && UidOf(binding()) == uid);
 }
 
+// A trigger takes a shared object, and is deleted while the watches lag.
+void ADeletionWaitsUntilTheWatchShowsItsTakeover(std::uint64_t seed) {
+  TeamCluster c(seed);
+  const auto shared = [&] { return c.server().Find("configmaps/team-0/shared"); };
+  c.Apply({"policy", {"shared"}});
+  c.Deploy("ann");
+  const Value first = shared();
+  PlayFault(c, kLag);
+  c.Create(R"({"kind":"Deployment","metadata":{"namespace":"team-0","name":"bob"}})");
+  const std::uint64_t end = c.now() + kUntilListed;
+  while (TriggerUidOf(shared()) == TriggerUidOf(first) && c.now() < end) c.RunFor(1);
+  Expect(TriggerUidOf(shared()) != TriggerUidOf(first));
+  c.Undeploy("bob");
+  Expect(UidOf(shared()) == UidOf(first) && TriggerUidOf(shared()) == TriggerUidOf(first));
+}
+
+void AnObjectWaitsForAFailingPolicyIntoWhichItWasMerged() {
+  TeamCluster c(1);
+  const auto claim = [&] { return c.server().Find("configmaps/team-0/claim-ann"); };
+  TeamCluster::Policy older{"older", {"shared"}, /*is_cel=*/true};
+  const TeamCluster::Policy merged{"merged", {"claim", "access"}, /*is_cel=*/true};
+  c.Apply(older);
+  c.Apply(merged);
+  c.Deploy("ann");
+  const std::string uid = UidOf(claim());
+  older.parts = {"shared", "claim", "access"};
+  older.revision = "' + object.absent + '";
+  c.Apply(older);
+  c.RunFor(3 * kResyncPeriod);
+  c.Remove(merged);
+  // A failing policy that is older than the removed one delays no end of access.
+  Expect(c.server().Find("rolebindings/team-0/access").is_null());
+  older.revision = "mended";
+  c.Apply(older);
+  Expect(UidOf(claim()) == uid && PolicyOf(claim()) == "older");
+}
+
 void ADeletionDoesNotMutateANamesake() {
   Example e;
   e.BeginAsGiven({});
@@ -229,6 +267,9 @@ void RunWaitingExamples() {
   DeletionsDoNotWaitForEachOther();
   AnEditDelaysARevocationOnlyIfItMayBeTheCause();
   ARevocationWaitsForTheFormerTriggerOfItsBinding();
+  for (std::uint64_t seed = 1; seed <= 10; ++seed)
+    ADeletionWaitsUntilTheWatchShowsItsTakeover(seed);
+  AnObjectWaitsForAFailingPolicyIntoWhichItWasMerged();
   ADeletionDoesNotMutateANamesake();
   for (const Form form : {Form::kClassic, Form::kCel})
     ATriggerThatGoesInTheFirstPauseTakesItsObject(form);

@@ -191,6 +191,8 @@ Downstream GeneratedObjects::Completed(const Owner& owner, Downstream object) co
   object.has_new_manifest =
       seen != nullptr && seen->has_manifest && seen->layout != object.synced.layout;
   object.is_copy = seen != nullptr && !seen->is_original && !object.is_confirmed;
+  object.has_unwatched_takeover =
+      seen != nullptr && seen->uid == object.uid && seen->owner.trigger_uid != owner.trigger_uid;
   object.heir.clear();
   const auto found = contenders_.empty() ? contenders_.end() : contenders_.find(object.ref.Key());
   if (found == contenders_.end()) return object;

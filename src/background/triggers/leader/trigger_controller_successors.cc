@@ -58,6 +58,17 @@ bool HasTakenOver(TriggerStates& states, const ActiveRule& rule, const std::stri
   });
 }
 
+// Returns true if `rule` may be meant to take `object` from the removed rule `id`, which began at
+// `since`. An older rule cannot be the renamed version, but an edit may have merged the two. That
+// weaker sign does not delay the end of access.
+bool MayReplace(const ActiveRule& rule, const std::string& id, const Moment& since,
+                const Downstream& object) {
+  if (rule.since > since) return true;
+  return MayHaveGainedObjects(*rule.rule) && rule.written > since && !GrantsAccess(object) &&
+         MaySucceed(*rule.rule, id) &&
+         MatchName(rule.rule->name_patterns, object.ref.name) != NameMatch::kNo;
+}
+
 // Returns the reason that users see while a deletion waits for this rule.
 std::string WaitsFor(const std::string& rule) {
   return "it waits for " + PolicyKey::OfRule(rule).Describe() + ", which may take it over";
@@ -288,10 +299,11 @@ RemovedRules::Obstacles TriggerController::ObstaclesToDeletion(const std::string
     // Objects that the removed rule is still generating would be left behind.
     if (item.rule->id == id) out.for_all = "the rule is still running";
     const bool is_broken = item.failures.quick_retries_exhausted && item.failures.outages == 0;
-    // A rule that is older than the removed rule cannot be its renamed version.
-    if ((item.causes & kInherits) == 0 || (is_broken && item.rule->since <= since)) return;
+    if ((item.causes & kInherits) == 0) return;
     for (auto [at, end] = objects.equal_range(trigger.Key()); at != end; ++at) {
-      if (!can_take(*item.rule, *at->second.ref.resource)) continue;
+      if (!can_take(*item.rule, *at->second.ref.resource) ||
+          (is_broken && !MayReplace(*item.rule, id, since, at->second)))
+        continue;
       if (HasScopeOf(*item.rule->rule, id)) out.awaiting_successor.insert(at->second.uid);
       (item.failures.since ? out.by_object[at->second.uid] : out.for_all) = WaitsFor(item.rule->id);
     }

@@ -20,9 +20,7 @@ constexpr std::uint64_t kDeletionCheckMilliseconds = 50;
 bool TriggerQueue::IsRevocable(const ActiveRule& rule, const std::string& uid,
                                const Downstream& object) const {
   const ObjectRef& trigger = work_.at(uid).trigger;
-  // Until the watch has shown the object under this trigger, it may have come from another one.
-  const bool may_be_shared = object.was_shared || object.minutes_expected;
-  return rule.has_ended_first_pass && object.is_confirmed && !may_be_shared &&
+  return rule.has_ended_first_pass && object.is_confirmed && !object.was_shared &&
          IsRbac(*object.ref.resource) && trigger.resource != nullptr &&
          trigger.resource->name() == "namespaces" && !object.ref.ns.empty() &&
          object.ref.ns == trigger.name;

@@ -140,6 +140,8 @@ struct Downstream {
   // This leader has seen the object pass from one trigger to another. The former one may
   // still want it, but becomes its `heir` only once the rule has run for that trigger again.
   bool was_shared = false;
+  // The watch still shows the object under the trigger from which this one has taken it.
+  bool has_unwatched_takeover = false;
 };
 
 inline constexpr std::string_view kUnclaimedMessage =

@@ -360,6 +360,9 @@ base::Result<void> GenerateRun::CarryOut(const Decision& decision, const Downstr
     if (decision.reason != Reason::kSourceMissing) out_.dropped.insert(known.uid);
     return {};
   }
+  // The former trigger may still want the object, and is queued only when the watch shows the move.
+  if (known.has_unwatched_takeover && decision.action == Action::kDelete)
+    return Transient("the watch has not reported the takeover of " + known.ref.Describe());
   if (known.may_have_queued_heir) {
     out_.waiting_deletions.push_back(known.uid);
     return Transient("other triggers may need " + known.ref.Describe());
