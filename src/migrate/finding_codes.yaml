@@ -31,7 +31,7 @@ attention:
   not-carried-over: Objects of Kyverno's chart or release that Portcullis has no counterpart for, such as a FlowSchema
   pod-settings: Kyverno's Pods have settings that the planned values lack, such as pull secrets, annotations or labels. If only extra containers are missing, this is a note
   flux-dependent: A HelmRelease or Kustomization depends on Kyverno or checks its health. This blocks the removal of Kyverno from Git
-  monitoring: You may have to adapt how Prometheus scrapes Portcullis, or the plan cannot enable the alerts of Portcullis
+  monitoring: Either the plan cannot enable the alerts of Portcullis, or you may have to adapt how Prometheus scrapes it. The message says which
   metric-missing: A Prometheus rule or a dashboard uses a metric, label or target that Portcullis lacks
   chart-denied: A policy denies an object of the Portcullis chart, so Helm would fail. The plan assumes a user whom no policy exempts
   chart-triggers: Installing the chart makes Kyverno generate objects in the namespace of Portcullis, such as a second PodDisruptionBudget, which would block evictions

@@ -177,7 +177,7 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
              "Errors reading policy sources; the loaded policies stay in force.",
              static_cast<double>(state.sources.count()));
   out.Single("portcullis_kms_key_problems", "gauge",
-             "KMS keys that are refused, or whose KMS cannot be reached.",
+             "Keys that Portcullis cannot fetch, as when the KMS denies access or is down.",
              static_cast<double>(std::ranges::count_if(
                  KmsHealth(state), [](const auto& key) { return !key.problem.empty(); })));
   if (state.background != nullptr) state.background->AddMetrics(out);

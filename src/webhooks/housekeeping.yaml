@@ -217,8 +217,8 @@
     object: *certificate
     oldObject: *certificate
 
-- sender: Anybody whom RBAC allows to
-  change: Creates, changes or deletes the ClusterRole `portcullis`, to restore the permissions of Portcullis or to remove it
+- sender: Anybody with the RBAC permission
+  change: Creates, changes or deletes the ClusterRole `portcullis`, to restore the permissions of Portcullis or to uninstall it
   effect: admitted-in-outage
   anyOperation: true
   condition: &own-name has(request.name) && request.name == 'portcullis'
@@ -230,8 +230,8 @@
     userInfo: &administrator {username: admin, groups: ["system:authenticated"]}
     object: {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: portcullis}}
 
-- sender: Anybody whom RBAC allows to
-  change: Creates, changes or deletes the ClusterRoleBinding `portcullis`, for the same reasons
+- sender: Anybody with the RBAC permission
+  change: Creates, changes or deletes the ClusterRoleBinding `portcullis`, to restore the permissions of Portcullis or to uninstall it
   effect: admitted-in-outage
   anyOperation: true
   condition: *own-name

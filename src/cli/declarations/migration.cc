@@ -181,8 +181,8 @@ void DeclareConvert(Command& program, Parsed& parsed) {
   flags.Add("--exclude-namespaces NAMESPACE...", &args.excluded_namespaces,
             "with --to native: namespaces to exempt, besides those of the installation");
   AddExceptionTrust(flags, args,
-                    ". Only these are built into native policies (default: all in files, and "
-                    "those that the installation trusts in a cluster)");
+                    ". Only their exceptions are built into native policies (default: every "
+                    "exception in your files; with --cluster, each that the installation trusts)");
   flags.Add("--crd PATH...", &args.crds, "CustomResourceDefinitions");
   flags.Add("--seed N", &args.diff.seed, "seed of the search that checks each result");
   flags
