@@ -104,6 +104,23 @@ void ANewLeaderCompletesATenantAfterACrash(std::size_t created_objects) {
   Expect(c.CountObjectsOfSecondTenant() == 4 && c.HasFirstData());
 }
 
+void AnUpdateReplacesAPasswordOnceWhileAClaimIsRefused() {
+  TenantCluster c({.is_cel = true, .rotates = true});
+  c.Refuse([](const match::AdmissionRequest& request) { return request.name == "files"; });
+  c.Delete(kFilesKey);
+  const std::string first = c.Key("v");
+  c.Do(TenantAction::kSetLead);
+  const std::string second = c.Key("v");
+  c.RunFor(3 * kResyncPeriod);
+  c.Restart();
+  Expect(second != first && c.Key("v") == second);
+  c.Refuse({});
+  c.Restart();
+  Expect(c.Key("v") == second && !c.Find(kFilesKey).is_null() && c.Listed().empty());
+  c.Do(TenantAction::kSetLead);
+  Expect(c.Key("v") != second);
+}
+
 void KeptDataGoesWithItsTrigger(const TenantHistory& setup) {
   TenantCluster c(setup);
   const auto before = c.Data();
@@ -244,6 +261,7 @@ void RunKeptExamples() {
       ANewLeaderCreatesWhatWasRefused(name, milliseconds);
   }
   for (const std::size_t count : {1U, 2U, 3U}) ANewLeaderCompletesATenantAfterACrash(count);
+  AnUpdateReplacesAPasswordOnceWhileAClaimIsRefused();
   AKeptClaimThatATeamAppliesOutlivesItsTrigger();
   // The answer to a write of the list is lost, and a policy returns to a clone that it has left.
   for (const std::uint64_t seed : {9630367U, 9601045U})

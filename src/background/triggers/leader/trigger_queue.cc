@@ -404,6 +404,7 @@ bool TriggerQueue::OnFailure(const TriggerJob& run, std::size_t number, Item& it
   }
   if (outcome.has_tried_creation && rule.synchronizes && rule.is_volatile && !rule.has_one_target)
     NoteUnfinished(run.uid, run.trigger, item);
+  if (outcome.has_replaced_values) item.causes |= kValuesReplaced;
   if (!is_transient) item.failed_takeovers = outcome.failed_takeovers;
   if (outcome.only_refusals_remain) item.settled_causes = item.causes;
   if (is_transient && !task.quick_retries_exhausted && run.trigger.resource != nullptr &&

@@ -69,6 +69,9 @@ enum Cause : unsigned {
   // An earlier run may have created only some of its objects. A rule with random values or times
   // then creates the others, which it would otherwise leave out.
   kUnfinished = 32768,
+  // An earlier attempt for this recorded update has written all objects with random values, and has
+  // failed only for others. The retries keep those values.
+  kValuesReplaced = 65536,
 };
 
 // Returns true if a synchronized rule needs a trigger's original request to generate the same
@@ -279,6 +282,8 @@ struct RuleOutcome {
   bool has_taken_over = false;
   // True if the run has asked the API server to create an object, whatever the answer was.
   bool has_tried_creation = false;
+  // True if the run has failed, but its retries get the cause kValuesReplaced.
+  bool has_replaced_values = false;
   // The ObjectRef::Key of each object that the rule generates, but has failed to take over.
   std::set<std::string> failed_takeovers;
   // The ObjectRef::Key of each object in RuleTask::without_request that the rule seems to generate.

@@ -68,6 +68,8 @@ base::Result<void> GenerateRun::OnEvaluated() {
   Situation situation = Described(task_.settled_causes);
   situation.result = ResultOfRun(has_failed);
   for (const base::Error& refusal : refusals_) NoteFailure(refusal);
+  if (out_.error && !has_failed && rotates_passwords_)
+    out_.has_replaced_values = HasWrittenAllRandomObjects().value_or(false);
   // A run that keeps its random values ignores the trigger's event, because the names of the
   // existing objects may be random too.
   if (keeps_values_ && out_.matched) situation.event = Situation::Event::kNone;
@@ -177,7 +179,9 @@ base::Result<void> GenerateRun::Write(const policy::ProducedObject& produced) {
     // A new trigger or rule has no values of its own yet.
     const bool is_first =
         !is_own && (IsCreation() || (Has(kIntroduced) && situation.owner == Ownership::kAbandoned));
-    situation.values = draws_values_ || is_first ? Values::kOutdated : Values::kKept;
+    PC_ASSIGN(const bool is_replaced, HasReplacedValuesOf(ref));
+    situation.values =
+        (draws_values_ && !is_replaced) || is_first ? Values::kOutdated : Values::kKept;
   }
   prediction_.DescribeWanted(Evidence(), Known(live), situation);
   situation.is_unknown_to_kyverno = IsUnknownToKyverno(live);

@@ -121,6 +121,10 @@ class GenerateRun final : public RuleEvaluation {
   // Returns whether a run that keeps the existing random values may create an object that the
   // trigger has not had.
   bool MayAdd(const Downstream& missing) const;
+  // Returns whether this run has succeeded for each object that differs between two evaluations.
+  base::Result<bool> HasWrittenAllRandomObjects();
+  // Returns whether the object has random values that an earlier attempt has already replaced.
+  base::Result<bool> HasReplacedValuesOf(const ObjectRef& ref);
   // Evaluates the rule a second time, and returns true if it generates the same names of this
   // resource again, so that they are not random. Returns false unless `access_follows_` is set.
   base::Result<bool> HasSteadyNames(const ApiResource& resource);

@@ -62,6 +62,22 @@ bool GenerateRun::MayAdd(const Downstream& missing) const {
   return generates_all_ && (Has(kUnfinished) || task_.state.contested.contains(missing.ref.Key()));
 }
 
+base::Result<bool> GenerateRun::HasWrittenAllRandomObjects() {
+  PC_TRY(EvaluateAgain());
+  std::set<std::string> written;
+  for (const Downstream& object : out_.objects) written.insert(object.ref.Key());
+  return std::ranges::all_of(*results_, [&](const auto& item) {
+    return written.contains(item.first) || doc::DataEqual(item.second.first, item.second.second);
+  });
+}
+
+base::Result<bool> GenerateRun::HasReplacedValuesOf(const ObjectRef& ref) {
+  if (!Has(kValuesReplaced)) return false;
+  PC_TRY(EvaluateAgain());
+  const TwoResults& both = (*results_)[ref.Key()];
+  return !doc::DataEqual(both.first, both.second);
+}
+
 base::Result<bool> GenerateRun::HasSteadyNames(const ApiResource& resource) {
   if (!access_follows_) return false;
   PC_TRY(EvaluateAgain());
