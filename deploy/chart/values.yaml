@@ -23,7 +23,7 @@ crds:
 policies: {}
 # Resources that policies may look up, such as [configmaps, apps/deployments, secrets@NAMESPACE]. The chart grants the RBAC.
 lookUp: []
-# Answer lookups from a watch cache. This is faster, but can miss the previous write.
+# Answer lookups from a watch cache. This is faster, but can miss recent writes.
 cachedLookUps: false
 # Resources that policies use as parameters: [configmaps, example.com/limits].
 parameters: []
@@ -42,8 +42,8 @@ kyvernoCompat: false
 kyvernoConfig: ""
 # Settings in the format of Kyverno's ConfigMap. If not empty, Portcullis reads them from a ConfigMap of its own, and ignores Kyverno's.
 kyvernoSettings: {}
-# Whether the controllers delete and overwrite objects only where Kyverno would (docs/holds.md). If null, it follows kyvernoCompat.
-# The last step of a migration sets it to false. Exemptions, permissions, webhook names and existing holds then stay.
+# Delete or overwrite a generated object only if Kyverno would, and otherwise hold it for you to decide (docs/holds.md). If null, it follows kyvernoCompat.
+# The last step of a migration sets it to false, which releases no held object and changes no exemption, permission or webhook name.
 predictKyverno: null
 # Log and count what would be denied or changed, but admit every request unchanged. No controller may be enabled.
 observe: false
@@ -62,14 +62,14 @@ registry:
   ca: "" # more CAs, in PEM: `--set-file registry.ca=ca.pem`
   trustedRoot: "" # the content of a Sigstore trusted_root.json, to use instead of TUF
   tufRoot: "" # the content of the initial root.json of the TUF repository
-# The KMS keys that policies may use, written as in the policies: ["awskms:///alias/ci"]. An address with a host sends credentials there.
+# The KMS keys that policies may use, written as in the policies: ["awskms:///alias/ci"]. If an address includes a host, Portcullis sends its cloud credentials there.
 allowKMS: []
 # Hosts that apiCall.service and CEL http may call: [inventory.tools.svc:8443].
 allowHTTP: []
 # Let namespaced policies call the hosts in allowHTTP.
 allowHTTPInNamespacedPolicies: false
 
-# With the generate controller, only the controllers and a policy's editors may add or change the generate.kyverno.io labels of its rules.
+# With the generate controller, only the controllers and users who may edit a policy can set its generate.kyverno.io labels on objects.
 protectGenerationLabels: true
 
 # Each controller is off, and has no RBAC, unless it is enabled here. `rules` are RBAC rules for the resources that your policies touch.
@@ -82,7 +82,7 @@ controllers:
   cleanup: {enabled: false, rules: []} # run cleanup and deleting policies. Verbs: list, delete
   ttl: {enabled: false, rules: []} # delete objects by the label cleanup.kyverno.io/ttl. Verbs: list, watch, delete
   nativePolicies: {enabled: false} # generate native policies from Kyverno policies
-  # How long generated objects stay after their source, rule or policy is missing. If empty, 10m.
+  # How long generated objects stay after their clone source, rule or policy disappears. If empty, 10m.
   deletionGracePeriod: ""
   # Kyverno's namespace. The UpdateRequests that it has left pending there are run and deleted.
   updateRequestsFrom: ""
@@ -148,7 +148,7 @@ resourceQuota:
   # Create a ResourceQuota for priorityClassName, if that is a system class. It limits nothing. Without one, GKE creates no Pods.
   enabled: true
 flowSchema:
-  # Create a FlowSchema and a priority level, so that lookups do not queue in the API server behind the requests that wait for them.
+  # Create a FlowSchema and a priority level, which reserve API server capacity for the webhook's lookups during a burst of requests.
   enabled: true
 
 # Replaces the Pods' default security context, which meets the restricted Pod Security Standard as user 65532.

@@ -48,8 +48,8 @@ void PolicyMetrics::AddTo(telemetry::MetricsText& out) const {
       "Failures of a policy's background work, by kind, namespace and policy.", &Totals::errors);
   out.Begin(
       "portcullis_controller_backlog", "gauge",
-      "Pending and failed triggers, and objects that are unclaimed, held or wait for deletion, "
-      "by kind, namespace, policy and state.");
+      "Entries of `portcullis triggers list`, by kind, namespace, policy and state: pending or "
+      "failed triggers, and generated objects that are unclaimed, held or awaiting deletion.");
   for (const auto& [key, counts] : backlog_) {
     for (std::size_t i = 0; i < counts.size(); ++i) {
       out.Sample({{"kind", key.kind},

@@ -407,8 +407,8 @@ void Runtime::AddMetrics(telemetry::MetricsText& out) const {
       "Work dropped after retries, or because a queue was full, by controller.",
       &Counters::dropped);
   out.Begin("portcullis_dropped_reviews_total", "counter",
-            "Reviews that were allowed but start no rule, by reason: excluded_namespace, "
-            "contradictory, outdated or unread.");
+            "Allowed requests that were discarded as triggers of generate and mutate-existing "
+            "rules, by reason: excluded_namespace, contradictory, outdated or unread.");
   for (std::size_t i = 0; i < kDropReasonNames.size(); ++i)
     out.Sample({{"reason", kDropReasonNames[i]}}, static_cast<double>(dropped_reviews_[i].load()));
   out.Single("portcullis_controller_leader", "gauge", "Whether this replica runs the controllers.",

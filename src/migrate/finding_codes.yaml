@@ -7,23 +7,23 @@ attention:
   result-differs: Kyverno's report and Portcullis give an object different verdicts. `pass`, `skip` and no result count as the same verdict
   little-compared: The comparison with Kyverno's reports covers less than half of the results or of the policies
   difference: A documented difference that changes how the policy treats everyday requests
-  not-idempotent: A mutation changes an object again when it runs twice. The plan tries up to five stored objects. If none matches, or the rule mutates existing objects, it instead reports JSON Patches that insert or remove list items by position without a condition on that list
+  not-idempotent: A mutation changes an object again when it runs twice. The plan tests this on up to five objects from the cluster. Mutate-existing rules, and rules that match no object, are reported if a JSON Patch inserts or removes a list item by position and no condition reads that list
   mutation-order: The order of two mutations matters, because one reads a field that the other sets. If two classic policies set the same field, this is only a note
-  account-named: A policy, an exception or Kyverno's ConfigMap names an account or role of Kyverno, and none of Portcullis
+  account-named: A policy, an exception or Kyverno's ConfigMap names a service account or role of Kyverno. Name that of Portcullis as well
   webhook-parameter: The parameter of a native policy's binding is a webhook configuration of Kyverno, which the cut-over deletes
-  lookup-refused: A policy looks up a resource that Kyverno may not read either, or that the cluster lacks
+  lookup-refused: A policy looks up a resource that neither engine is allowed to read, or that the cluster lacks
   lookup-limited: A policy looks up a resource that Kyverno may read only in some namespaces
-  permission-missing: A policy needs a permission that Kyverno lacks too
-  trigger-unread: A rule reads the requesting user, but the plan does not add the matched resource, such as Secrets, to `triggerReads`. Any client that reaches the webhook can then impersonate a user
-  service-call: A policy calls a service, which gets no token from Portcullis
+  permission-missing: A policy needs a permission that neither engine has
+  trigger-unread: A rule reads the requesting user, but the planned `triggerReads` omits the resource that the rule matches, such as Secrets. The webhook then cannot detect forged requests, so any client that reaches it can impersonate a user
+  service-call: A policy calls a service. Check that the service accepts calls without a service account token, because Portcullis sends none
   service-unknown: A policy calls a service whose host depends on the request. Add the hosts to `allowHTTP`
-  key-unusable: A policy has a key that Portcullis cannot use, such as the path of a file. If it is a KMS key, this blocks the cut-over
-  kms-key: Policies use keys in a KMS, for which Portcullis needs a login of its own
-  kms-host: The address of a KMS key names the host that will get the credentials of Portcullis
+  key-unusable: A policy verifies signatures with a public key that Portcullis cannot load, such as one given as a file path. If the key is in a KMS, this blocks the cut-over
+  kms-key: Policies use signature keys in a KMS, so Portcullis needs its own login to that KMS
+  kms-host: The address of a KMS key includes a host. Portcullis will send its cloud credentials there, so check that it is your KMS
   kms-unknown: A policy uses a KMS key whose address depends on the request. Add the addresses to `allowKMS`
   controller-change: Objects that a generate or mutate-existing rule would create, change or delete. `scan --plan` shows them
   rule-fails: A generate or mutate-existing rule would fail. `scan --plan` shows each error
-  rollback-regenerates: After a rollback, Kyverno can overwrite the random values or times in these objects. Every hour, it also deletes the claims, volumes and Namespaces of a synchronized GeneratingPolicy
+  rollback-regenerates: After a rollback, Kyverno can overwrite random values or times in generated objects. Every hour, it also deletes and recreates the PersistentVolumeClaims, volumes and Namespaces of a synchronized GeneratingPolicy
   not-synchronized: Portcullis would not keep these generated objects up to date, although their rule has `synchronize`
   setting: The planned values cannot fully reproduce a setting of Kyverno, or Portcullis applies a setting in Kyverno's ConfigMap that Kyverno ignores
   cloud-identity: The planned values cannot fully reproduce Kyverno's cloud identity or registry login
@@ -39,26 +39,26 @@ attention:
   namespace-excluded: Portcullis excludes a namespace in which Kyverno enforces
   namespace-enforced: Policies will apply in Kyverno's namespace
   namespace-shared: Both engines share a namespace
-  synchronized: Argo CD, Flux, Config Sync, Fleet, kapp or an operator manages Kyverno, and would start it again. Suspend it before the cut-over
+  synchronized: Argo CD, Flux, Config Sync, Fleet, kapp or an operator manages Kyverno, and would start it again. Suspend that tool before the cut-over
   untested-version: Kyverno is neither 1.19 nor 1.20. For 1.20, which is tested only against a simulation, this is a note
 note:
   minor-difference: A documented difference only reorders a list, or affects only unusual requests, such as those for which a rule fails
   lookup: The planned values let policies read this resource
   lookup-unknown: The resource that a policy reads depends on the request, so the values allow everything that Kyverno may read
   trigger-read: A rule reads the requesting user, so the plan adds the matched resource to `triggerReads`
-  requester: A warning that `kubectl apply` would give about a rule that reads the requester
+  requester: A rule reads the requesting user in a way that `kubectl apply` would warn about
   binding-copied: A role is bound to Kyverno's service accounts, so the plan binds it to those of Portcullis too
   role-copied: These roles take effect only through Kyverno's installation, so the plan copies their rules into `controllers.yaml`
-  permission-added: The plan lets Portcullis do something that Kyverno may not. This needs attention if it is about Secrets
+  permission-added: The plan gives Portcullis a permission that Kyverno lacks. A permission for Secrets needs attention
   monitoring-copied: Monitors, rules and dashboards that have a counterpart in `values.yaml`
   chart-unchecked: Helm cannot render the chart, or a policy cannot be evaluated for its objects
   not-compared: Policies whose results could not be compared
   report-outdated: Objects whose report is older than the object or its policy
   crd-outdated: CRDs that would drop or refuse a field that Portcullis knows
-  kept: Objects that the uninstall keeps
+  kept: Objects that stay when Kyverno is uninstalled
   held: Kyverno has left these objects out of date, and Portcullis will not change them until you decide
-  edits-undone: A rule under which Kyverno keeps some edits of generated objects, and Portcullis undoes them
-  deletion-due: Objects that will be deleted when their time comes
+  edits-undone: Portcullis will undo edits of a rule's generated objects, although Kyverno keeps some such edits
+  deletion-due: Objects that a cleanup policy or a TTL label will delete
   exception-ignored: Exceptions in namespaces from which neither engine applies them. For `migrate check`, those outside `--exception-namespace`
   controller-off: Kyverno does not run a policy's controller, so Portcullis will not either
   images: Image policies also verify image volumes, and unchanged images on most updates

@@ -122,8 +122,8 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
              static_cast<double>(state.exempt_requests.load()));
   if (state.observation) state.observation->AddMetrics(out);
   out.Single("portcullis_mutated_replicasets_total", "counter",
-             "New ReplicaSets with an owner whose Pod template a policy has changed. "
-             "Their Deployment does not recognise them, and creates more.",
+             "New, owned ReplicaSets in which a policy has changed the Pod template. Their "
+             "Deployment does not recognise them, and creates more.",
              static_cast<double>(state.mutated_replica_sets.load()));
   out.Single("portcullis_turned_away_connections_total", "counter",
              "Connections that were closed because there were too many.",
@@ -177,7 +177,8 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
              "Errors reading policy sources; the loaded policies stay in force.",
              static_cast<double>(state.sources.count()));
   out.Single("portcullis_kms_key_problems", "gauge",
-             "Keys that Portcullis cannot fetch, as when the KMS denies access or is down.",
+             "Signature keys that Portcullis cannot fetch from a KMS, as when the KMS denies "
+             "access or is down.",
              static_cast<double>(std::ranges::count_if(
                  KmsHealth(state), [](const auto& key) { return !key.problem.empty(); })));
   if (state.background != nullptr) state.background->AddMetrics(out);
@@ -189,7 +190,8 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
                "Errors reconciling the webhooks or certificate; see the log.",
                static_cast<double>(registration.troubles.count()));
     out.Single("portcullis_weakened_webhooks", "gauge",
-               "Webhooks that the API server weakens or removes when the leader writes them.",
+               "Webhooks that the API server removes or weakens, as by narrowing a selector, when "
+               "Portcullis writes them.",
                static_cast<double>(registration.weakened.count()));
     out.Single("portcullis_webhook_unreachable", "gauge",
                "1 on the leader while its probe shows that the API server reaches no replica.",
@@ -210,7 +212,7 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
              "Log lines dropped because the reader was too slow.",
              static_cast<double>(state.log.dropped()));
   out.Single("portcullis_memory_limit_bytes", "gauge",
-             "The memory limit from which the budgets are derived.",
+             "The memory that the server plans to stay within.",
              static_cast<double>(state.budgets.limit));
   out.AddProcess();
   if (state.kyverno_compat) AddKyvernoMetrics(state, out);

@@ -116,7 +116,7 @@ void MetricsText::AddLoops(const std::vector<std::unique_ptr<LoopCounters>>& loo
     return static_cast<double>(total);
   };
   Begin("portcullis_admission_requests_total", "counter",
-        "AdmissionReviews that were answered, by operation and allowed.");
+        "AdmissionReviews that were answered, by operation and by whether they were allowed.");
   for (std::size_t i = 0; i < LoopCounters::kOperations; ++i) {
     for (std::size_t refused = 0; refused < 2; ++refused) {
       const double count =

@@ -63,7 +63,7 @@ void DeclareCreateException(Command& create, Args& args) {
   exception.Add("--policy POLICY",
                 "CEL policies to exempt from: [KIND/]NAME (default kind: ValidatingPolicy)");
   exception.Add("--condition EXPRESSION",
-                "with --policy: CEL expression that exempt resources must meet");
+                "with --policy: exempt only resources for which this CEL expression is true");
   exception.Add("--expires TIME",
                 "date, RFC 3339 time, duration or never (default with --policy: 30d)");
   exception.Add("--container [NAME=]IMAGE",

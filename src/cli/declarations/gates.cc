@@ -42,7 +42,7 @@ void AddPolicyResults(Command& command, Parsed& parsed) {
               "or written");
   results
       .Add("--severity LEVEL", &args.severity,
-           "minimum policy severity to report (policies default to medium)")
+           "minimum policy severity to report (a policy without one counts as medium)")
       .OneOf({"critical", "high", "medium", "low", "info"})
       .Key("severity", ConfigType::kText, "Minimum policy severity to report.");
   results.Add("--only POLICY...", &args.only, "report only these policies (wildcards allowed)")
@@ -342,7 +342,8 @@ void DeclareScan(Command& program, Parsed& parsed) {
   cluster.Add("--shard I/N", set_shard, "evaluate part I of N; I starts at 0");
   cluster
       .Add("--shard-by object|namespace", &args.scan.shard_by,
-           "object gives shards of equal size; with namespace, each lists only its own namespaces")
+           "by object, shards are of equal size; by namespace, each shard downloads only its own "
+           "namespaces")
       .Needs("--shard");
   cluster.Add("--kyverno-compat", &args.kyverno_compat,
               "follow the ConfigMap kyverno/kyverno, as serve does with this flag");
@@ -353,7 +354,7 @@ void DeclareScan(Command& program, Parsed& parsed) {
       parsed.refused = "--kyverno-config: expected NAMESPACE/NAME";
     parsed.args.kyverno_config = text;
   };
-  cluster.Add("--kyverno-config NAMESPACE/NAME", set_config, "the ConfigMap to follow")
+  cluster.Add("--kyverno-config NAMESPACE/NAME", set_config, "Kyverno's ConfigMap")
       .Needs("--kyverno-compat");
   const FlagGroup migration = command.Group("Migration");
   migration.Add("--plan", &args.scan.plan,

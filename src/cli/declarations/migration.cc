@@ -82,8 +82,7 @@ void DeclareMigratePlan(Command& migrate, Parsed& parsed) {
       "--chart PATH", &args.migrate.chart,
       "the Helm chart to check and install: a directory, an archive, or oci://ADDRESS:VERSION");
   AddOutput(command, parsed, {"text", "json", "yaml"},
-            "; or the directory for Helm values and scripts, without which none are written "
-            "(repeatable)");
+            "; or a directory, to also write Helm values and scripts there (repeatable)");
   command.Group(kResultsGroup).Add("-q,--quiet", &args.quiet, "show no progress and no notes");
   command.Group(kResultsGroup).Add("-v,--verbose", &args.verbose, "show the notes in full");
   AddRegistry(command, args.registry);
@@ -121,12 +120,15 @@ void DeclareMigrateStatus(Command& migrate, Parsed& parsed) {
               "start-kyverno-controllers", "remove-from-git", "finish", "stop-predicting"});
   flags
       .Add("--stage NUMBER", &args.migrate.stage,
-           "the stage that you have committed; no step is safe until it is rolled out")
+           "for a migration through Git: the number of the plan's stage-*.yaml file that you last "
+           "committed. No step counts as safe until that file is deployed")
       .OneOf({"1", "2", "3", "4", "5"});
   flags.Add("--plan DIR", &args.migrate.directory,
-            "also check the files and the kept objects of the plan in this directory");
+            "directory that `migrate plan -o` wrote: also check its files, and the objects that "
+            "must survive Kyverno's removal");
   flags.Add("--unlabeled-sources", &args.migrate.lists_sources,
-            "only list the clone sources that Kyverno would not follow after a rollback");
+            "only list the clone sources that lack Kyverno's label; after a rollback, Kyverno "
+            "would miss their changes");
   flags.Add("--wait DURATION", &args.migrate.wait, "how long to wait until the step is safe");
   AddOutput(command, parsed);
 }
@@ -170,21 +172,25 @@ void DeclareConvert(Command& program, Parsed& parsed) {
   flags.Add("--deny-existing-violations", &convert.denies_existing_violations,
             "also deny updates of objects that already violate a rule");
   flags.Add("--keep-init-order", &convert.keeps_init_order,
-            "also convert merges after which Kyverno reorders init containers");
+            "also convert patches that make Kyverno reorder init containers; the new policy keeps "
+            "the manifest's order");
   flags.Add("--attestation-conditions", &convert.checks_one_attestation,
-            "also convert conditions on attestations, which then check only one of each type");
+            "also convert conditions on attestations; the new policy checks only one attestation "
+            "of each type");
   flags.Add("--literal-values", &convert.takes_values_literally,
             "treat * and ? in an object's values as plain characters in AnyIn and its relatives");
   flags.Add("-v,--verbose", &args.verbose, "show the notes in full");
   flags.Add("--drafts", &convert.shows_drafts,
-            "print the unchecked translation of each declined policy, as a comment");
+            "print rejected translations as comments, for you to correct");
   flags.Add("--exclude-namespaces NAMESPACE...", &args.excluded_namespaces,
-            "with --to native: namespaces to exempt, besides those of the installation");
-  AddExceptionTrust(flags, args,
-                    ". Only their exceptions are built into native policies (default: every "
-                    "exception in your files; with --cluster, each that the installation trusts)");
+            "with --to native: additional namespaces that the new policies skip");
+  AddExceptionTrust(
+      flags, args,
+      ". Only their exceptions are built into native policies (default: every "
+      "exception in your files; with --cluster, those that its Kyverno or Portcullis applies)");
   flags.Add("--crd PATH...", &args.crds, "CustomResourceDefinitions");
-  flags.Add("--seed N", &args.diff.seed, "seed of the search that checks each result");
+  flags.Add("--seed N", &args.diff.seed,
+            "random seed for the objects on which old and new policies are compared");
   flags
       .Add("--max-objects N", &args.diff.max_objects,
            "objects to try for each policy (default: 1500)")

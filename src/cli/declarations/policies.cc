@@ -90,8 +90,9 @@ void DeclareTest(Command& program, Parsed& parsed) {
   flags.Add("-t,--test-case-selector SELECTOR", &args.test.case_selector,
             "run only matching cases");
   AddExceptionTrust(flags, args);
-  flags.Add("--strict", &args.strict,
-            "fail test cases that check less than they seem to, and gaps");
+  flags.Add(
+      "--strict", &args.strict,
+      "fail on warnings, such as a test case with a wrong rule name, and on what --gaps finds");
   flags.Add("--allow-empty", &args.allow_empty, "succeed when there is nothing to test");
   AddNow(flags, args);
   AddKubernetesVersion(command, args);
@@ -100,9 +101,11 @@ void DeclareTest(Command& program, Parsed& parsed) {
             kReportFileHelp, "-o,--output,--output-format");
   command.outputs = OutputUse::kReportFiles;
   const FlagGroup results = command.Group(kResultsGroup);
-  results.Add("--coverage", &args.test.coverage, "list the validations that no test makes fail");
+  results.Add("--coverage", &args.test.coverage,
+              "list the validations that never fail in your tests");
   results.Add("--gaps", &args.test.gaps,
-              "move the tests' violations to other places, and report those that are admitted");
+              "move each violation in your tests elsewhere, such as into an init container, and "
+              "report it if the policy then admits it");
   results.Add("--fail-only", &args.test.fail_only, "show only failures");
   AddShowSecrets(results, args);
   results.Add("-v,--verbose", &args.verbose, "list everything that is otherwise summarized");
@@ -154,10 +157,13 @@ void DeclareDiff(Command& program, Parsed& parsed) {
   AddCheckPods(checks, args, "a workload whose Pods would be rejected counts as denied")
       .Needs("--since");
   const FlagGroup search = command.Group("Search");
-  search.Add("--search", &args.diff.search, "generate objects that the sides treat differently")
+  search
+      .Add("--search", &args.diff.search,
+           "generate objects that the old and new policies treat differently")
       .Excludes({"--cluster", "--old-resource", "--old", "--defaulting"});
   search
-      .Add("--counterexamples FILE", &args.diff.counterexamples, "write them to this file as YAML")
+      .Add("--counterexamples FILE", &args.diff.counterexamples,
+           "write those objects to this file as YAML")
       .Needs("--search");
   search.Add("--seed N", &args.diff.seed, "seed of the search").Needs("--search");
   search.Add("--max-objects N", &args.diff.max_objects, "objects to try (default: 3000)")
@@ -204,8 +210,8 @@ void DeclareAutogen(Command& program, Parsed& parsed) {
   const FlagGroup flags = command.Group();
   flags.Add("policies", &args.policies, kPathsHelp).Required();
   flags.Add("--target controllers|native", &args.autogen.target,
-            "native prints policies.kyverno.io policies as native ones; for classic policies, use "
-            "`convert --to native`");
+            "native prints policies.kyverno.io policies as Kubernetes' own admission policies; for "
+            "a ClusterPolicy or Policy, use `convert --to native`");
   AddExceptionTrust(flags, args);
   AddKubernetesVersion(command, args);
   AddOutput(command, parsed);

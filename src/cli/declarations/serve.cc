@@ -43,7 +43,7 @@ void AddServeRegistration(FlagGroup flags, Args& args) {
             "with --register: the ClusterRole and the ClusterRoleBinding of this name own the "
             "webhook configurations, which Kubernetes deletes once both are gone");
   flags.Add("--certificate-life DURATION", &args.serve.certificate_life,
-            "lifetime of the managed certificate; it is renewed after two thirds");
+            "lifetime of the managed certificate; it is renewed after two thirds of that time");
   flags.Add("--ca-bundle FILE", &args.ca_bundle,
             "with --register and --cert: PEM file with the CA for the webhooks' caBundle (default: "
             "ca.crt beside the certificate)");
@@ -58,18 +58,18 @@ void AddServeControllers(Command& command, ServeArgs& serve) {
   flags.Add("--controllers NAME...", &serve.controllers,
             "controllers to run: all, or any of reports, events, generate, mutate-existing, "
             "cleanup, ttl, native-policies (default: none)");
-  flags.Add(
-      "--controllers-role both|webhook|worker", &serve.controllers_role,
-      "if the controllers have their own Deployment, pass worker to it and webhook to the other");
+  flags.Add("--controllers-role both|webhook|worker", &serve.controllers_role,
+            "with separate Deployments, pass worker to the controllers' Pods and webhook to the "
+            "webhook's Pods");
   flags.Add("--pause-controllers", &tuning.paused,
-            "the controllers only collect triggers, and write nothing");
+            "the controllers queue their work, but write nothing");
   flags.Add("--resync-interval,--backgroundScanInterval DURATION", &serve.resync_interval,
             "time between full scans and synchronizations");
   flags.Add("--deletion-grace-period DURATION", &serve.deletion_grace_period,
-            "how long generated objects stay after their source, rule or policy is missing");
+            "how long generated objects stay after their clone source, rule or policy disappears");
   flags.Add("--protect-generation-labels", &tuning.protects_generation_labels,
-            "let only the controllers and a policy's editors set the labels of the objects "
-            "that it generates (=false turns this off)");
+            "only the controllers and users who may edit a policy can set its generate.kyverno.io "
+            "labels on objects; =false turns this off");
   flags.Add("--controllers-account,--backgroundServiceAccountName USER",
             &tuning.controllers_account,
             "the user that runs the controllers, whose permissions are checked when a policy is "
@@ -82,7 +82,8 @@ void AddServeControllers(Command& command, ServeArgs& serve) {
               "write openreports.io Reports instead of PolicyReports");
   reports.Add("--report-native-mutations,--mutatingAdmissionPolicyReports",
               &tuning.reports_native_mutations,
-              "also scan with labelled MutatingAdmissionPolicies");
+              "also scan with MutatingAdmissionPolicies that have the label "
+              "reports.kyverno.io/enabled=true");
   reports
       .Add("--report-results,--allowedResults RESULT...", &tuning.report_results,
            "results to store in reports (default: all)")
@@ -104,10 +105,10 @@ void AddServeMigration(FlagGroup flags, Args& args) {
             "overwrite generated objects where it would");
   flags
       .Add("--predict-kyverno true|false", &serve.predicts_kyverno,
-           "whether the controllers delete and overwrite only where Kyverno would; with false, "
-           "existing holds and the rest of --kyverno-compat stay (default: true with that flag)")
+           "delete or overwrite a generated object only if Kyverno would, and otherwise hold it "
+           "for you to decide. Setting false does not release held objects (default: true)")
       .Needs("--kyverno-compat");
-  flags.Add("--kyverno-config NAMESPACE/NAME", &args.kyverno_config, "the ConfigMap to follow")
+  flags.Add("--kyverno-config NAMESPACE/NAME", &args.kyverno_config, "Kyverno's ConfigMap")
       .Needs("--kyverno-compat");
   flags
       .Add("--kyverno-namespace NAME", &serve.kyverno_namespace,
@@ -163,7 +164,7 @@ void AddServeAddress(FlagGroup flags, ServeArgs& serve) {
   flags
       .Add("--client-ca FILE", &serve.client_ca,
            "PEM file with the CA of the API server's client certificate, reloaded when it changes; "
-           "other clients get no review answered (default: answer every client)")
+           "the webhook refuses reviews from other clients (default: answer every client)")
       .Check(requires_value);
   flags.Add("--client-name NAME", &serve.client_name, "the common name in that certificate")
       .Check(requires_value)
@@ -175,7 +176,7 @@ void AddServeLimits(FlagGroup flags, ServeArgs& serve) {
       "--threads N", &serve.threads,
       "number of threads that serve requests (default: one per CPU of the cgroup, at most 16)");
   flags.Add("--memory-limit SIZE", &serve.memory_limit,
-            "memory from which all budgets are derived, such as 512MiB (default: the cgroup's "
+            "memory that the server plans to stay within, such as 512MiB (default: the cgroup's "
             "limit, or 256MiB)");
   flags.Add("--max-body SIZE", &serve.max_body, "largest request");
   flags.Add("--max-connections N", &serve.max_connections, "maximum number of open connections");

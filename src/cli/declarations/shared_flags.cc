@@ -98,8 +98,8 @@ void AddUserInfo(FlagGroup group, Args& args) {
 void AddSelfService(FlagGroup group, Args& args) {
   group
       .Add("--self-service-exceptions", &args.self_service_exceptions,
-           "let PolicyExceptions outside --exception-namespace exempt their own namespace from "
-           "policies that allow it")
+           "let a PolicyException outside --exception-namespace exempt its own namespace, if the "
+           "policy allows that")
       .From(Origin::kRevisionInSearch);
 }
 
@@ -214,7 +214,7 @@ void AddSearch(Command& command, Args& args) {
   flags
       .AddInput("--helm-values FILE...", args,
                 MemberOf<&Options::search, &project::SearchOptions::helm_values>,
-                "with --render: values files for charts that Flux or Argo CD does not install")
+                "with --render: values files for charts that neither Flux nor Argo CD installs")
       .Key("helmValues", ConfigType::kPaths, "Values files for rendered charts.")
       .PerEnvironment()
       .From(Origin::kRevisionInSearch);
@@ -381,9 +381,10 @@ void AddClusterSelection(Command& command, Args& args) {
             "read only cluster-scoped objects");
   flags.Add("--cluster-policies", &args.scan.cluster_policies,
             "evaluate the cluster's policies in addition to local ones or --pss");
-  AddExceptionTrust(command.Group(kInputsGroup), args,
-                    ". By default, exceptions in files apply, and a cluster's exceptions apply to "
-                    "its own policies. Generated exceptions go into the first namespace");
+  AddExceptionTrust(
+      command.Group(kInputsGroup), args,
+      ". By default, exceptions in files apply, and those in a cluster apply only to that "
+      "cluster's policies. Generated exceptions go into the first namespace listed");
   flags.Add("--page-size,--batch-size N", &args.scan.page_size, "objects per list request")
       .Range(1, 1'000'000)
       .TakeLast();

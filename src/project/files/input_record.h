@@ -55,8 +55,8 @@ enum class Gap : std::uint8_t {
   kEncrypted,
   // The value of a Flux variable is unknown.
   kVariable,
-  // A kustomization was not built. This class also covers an invalid object if a patch or values
-  // file that the run has not applied may make it valid.
+  // A kustomization was not built. This class also covers an object that is invalid as written,
+  // but that an unapplied patch or values file might repair.
   kKustomization,
   // A template or Helmfile was not rendered.
   kTemplate,
@@ -68,13 +68,13 @@ enum class Gap : std::uint8_t {
   // policy checks Pods, but cannot see those of a custom resource. (4) An input is an empty git
   // submodule or a Git LFS pointer.
   kRelease,
-  // A Kustomize base was checked only with an overlay's changes, and no release deploys the base
-  // itself.
+  // A Kustomize base was checked only as changed by an overlay, because no Flux or Argo CD release
+  // deploys the base itself.
   kBase,
-  // A chart may be installed with other values, from an unused values file or another tool. If no
-  // release installs the chart, this class also covers required values that are missing, and
-  // objects that a value such as `enabled: false` leaves out. Single fields that are left out in
-  // that way are not noticed.
+  // A chart might be installed with values that were not checked, from an unused values file or
+  // another tool. If no Flux or Argo CD release installs the chart, this class also covers missing
+  // required values, and whole objects that a value such as `enabled: false` turns off. Single
+  // fields that are turned off go unnoticed.
   kChartValues,
   // A release deploys a git revision other than the one that is checked out.
   kRevision,
