@@ -40,12 +40,13 @@ void WorkQueue::Hurry(const std::string& key, std::uint64_t delay) {
   Schedule(key, delay, item.place.urgency);
 }
 
-void WorkQueue::Prefer(const std::string& key, Urgency urgency) {
-  Hurry(key);
+void WorkQueue::Prefer(const std::string& key, Urgency urgency, std::uint64_t delay) {
+  Hurry(key, delay);
   const auto item = items_.find(key);
   if (item->second.is_running || item->second.place.urgency <= urgency) return;
+  const std::uint64_t now = uv_now(loop_);
   Unschedule(item->second);
-  Schedule(key, 0, urgency);
+  Schedule(key, std::max(item->second.place.due_milliseconds, now) - now, urgency);
 }
 
 bool WorkQueue::Remove(const std::string& key) {

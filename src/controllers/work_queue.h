@@ -50,7 +50,7 @@ class WorkQueue {
   void Hurry(const std::string& key, std::uint64_t delay = 0);
   // Queues the key like Hurry(), and also raises its urgency. A key that is being reconciled gets
   // its next urgency from Result instead.
-  void Prefer(const std::string& key, Urgency urgency = Urgency::kChange);
+  void Prefer(const std::string& key, Urgency urgency = Urgency::kChange, std::uint64_t delay = 0);
   // Removes the key, unless it is being reconciled. Returns true if the key is no longer in the
   // queue.
   bool Remove(const std::string& key);

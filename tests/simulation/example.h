@@ -113,6 +113,7 @@ void RunDayTwoExamples();
 void RunDeletionExamples();
 void RunKeptExamples();
 void RunLeaderChangeExamples();
+void RunOrderExamples();
 void RunWaitingExamples();
 
 }  // namespace portcullis::simulation

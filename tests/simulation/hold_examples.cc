@@ -380,6 +380,7 @@ int RunExamples() {
   RunDeletionExamples();
   RunKeptExamples();
   RunLeaderChangeExamples();
+  RunOrderExamples();
   RunWaitingExamples();
   AnUpgradeChangesNoObjectAndEndsNoHold();
   ARollbackFindsTheMarksThatItWrote();

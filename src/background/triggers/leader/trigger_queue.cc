@@ -92,8 +92,7 @@ void TriggerQueue::Schedule(const std::string& uid, const Work& work) {
   const auto writes = writes_.find(uid);
   const bool is_throttled = writes != writes_.end() && writes->second > kWritesBeforeThrottling;
   if (work.trigger.resource == nullptr) return queue_.Hurry(uid, kLostTriggerDelayMilliseconds);
-  if (is_throttled) return queue_.Hurry(uid, kThrottleMilliseconds);
-  queue_.Prefer(uid, UrgencyOf(work));
+  queue_.Prefer(uid, UrgencyOf(work), is_throttled ? kThrottleMilliseconds : 0);
 }
 
 void TriggerQueue::RetryFailed() {
@@ -417,7 +416,7 @@ bool TriggerQueue::OnFailure(const TriggerJob& run, std::size_t number, Item& it
   if (item.rule->rule == nullptr || (env_.paused && is_transient)) return true;
   if (!outcome.predecessor.empty()) item.predecessor = outcome.predecessor;
   if (outcome.awaits_heirs) {
-    AwaitHeirs(run.uid, task, item);
+    AwaitHeirs(task, outcome, item);
     return true;
   }
   if (outcome.only_deletions_wait) {

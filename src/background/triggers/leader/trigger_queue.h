@@ -53,8 +53,8 @@ struct TriggerSearch {
   std::size_t older_unqueued = 0;
   // The older triggers in `queued` that still have one of their first few attempts ahead of them.
   std::set<std::string> older_queued;
-  // True if the deletion of an RBAC object waits for the older triggers. They are then queued with
-  // the urgency of that deletion, so that routine work cannot delay the end of the access.
+  // True if the deletion of an RBAC object waits for the older triggers. They then get the urgency
+  // of that deletion, a few at a time, so that routine work cannot delay the end of the access.
   bool delays_revocation = false;
   // True while some trigger of the search still has one of its first few attempts ahead of it.
   bool is_running = false;
@@ -296,7 +296,6 @@ class TriggerQueue {
   // its trigger, this leader must have seen the rule generate it for this trigger alone,
   // and the rule's first pass must have ended.
   bool IsRevocable(const ActiveRule& rule, const std::string& uid, const Downstream& object) const;
-  bool HasRevocable(const ActiveRule& rule, const std::string& uid) const;
   // Returns the urgency that the causes of a new item call for.
   controllers::Urgency UrgencyOf(const std::string& uid, const Item& item) const;
   // Returns the highest urgency among the trigger's waiting items.
@@ -325,10 +324,12 @@ class TriggerQueue {
                         std::vector<Predecessor>& predecessors) const;
   // Makes the item wait for the rule's `heir_search`, and starts that search if the item's objects
   // need a new one.
-  void AwaitHeirs(const std::string& uid, const RuleTask& task, Item& item);
+  void AwaitHeirs(const RuleTask& task, const RuleOutcome& outcome, Item& item);
   // Returns the rule's item for this trigger that a search waits for, or null.
   const Item* SearchedItem(const ActiveRule& rule, const std::string& uid) const;
   void Advance(const std::shared_ptr<const ActiveRule>& rule, TriggerSearch& search);
+  // Gives the next few older triggers of the search the urgency of a revocation.
+  void PreferOlderTriggers(const ActiveRule& rule, const TriggerSearch& search);
   void AdvanceSearches();
   void OnRunEnded(const TriggerJob& run, const controllers::WorkQueue::Done& done);
   void Learn(const TriggerJob& run, const RuleTask& task, const RuleOutcome& outcome);

@@ -26,11 +26,6 @@ bool TriggerQueue::IsRevocable(const ActiveRule& rule, const std::string& uid,
          object.ref.ns == trigger.name;
 }
 
-bool TriggerQueue::HasRevocable(const ActiveRule& rule, const std::string& uid) const {
-  return std::ranges::any_of(parts_.states.Of({rule.id, uid}).objects,
-                             [&](const Downstream& one) { return IsRevocable(rule, uid, one); });
-}
-
 controllers::Urgency TriggerQueue::UrgencyOf(const std::string& uid, const Item& item) const {
   using enum controllers::Urgency;
   const bool is_change =

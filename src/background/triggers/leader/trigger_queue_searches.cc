@@ -57,23 +57,27 @@ bool TriggerQueue::IsInheriting(const std::string& uid, const ActiveRule& rule) 
                                   std::ranges::any_of(found->second.running, inherits));
 }
 
-void TriggerQueue::AwaitHeirs(const std::string& uid, const RuleTask& task, Item& item) {
+void TriggerQueue::AwaitHeirs(const RuleTask& task, const RuleOutcome& outcome, Item& item) {
   item.awaits_heirs = true;
+  if (outcome.revocation_awaits_heirs) item.urgency = controllers::Urgency::kRevocation;
   const ActiveRule& rule = *item.rule;
   const auto is_covered = [&](const Downstream& object) {
     return !object.may_have_unknown_heir || rule.searched_objects.contains(object.uid);
   };
-  if (std::ranges::all_of(task.state.objects, is_covered) ||
-      !Search(item.rule, rule.heir_search, /*includes_older=*/true))
-    return;
-  rule.heir_search.delays_revocation = HasRevocable(rule, uid);
   const auto cover = [&rule](const TriggerState& state) {
     for (const Downstream& object : state.objects) {
       if (rule.IsNewerThan(object)) rule.searched_objects.insert(object.uid);
     }
   };
-  cover(task.state);
-  for (const auto& [owner, state] : parts_.states.OfRule(rule.id)) cover(state);
+  if (!std::ranges::all_of(task.state.objects, is_covered)) {
+    // A search that does not cover the object may last as long as the backlog. A revocation cannot
+    // wait for its end, so the search starts again.
+    if (outcome.revocation_awaits_heirs) rule.heir_search = {};
+    if (!Search(item.rule, rule.heir_search, /*includes_older=*/true)) return;
+    cover(task.state);
+    for (const auto& [owner, state] : parts_.states.OfRule(rule.id)) cover(state);
+  }
+  if (outcome.revocation_awaits_heirs) rule.heir_search.delays_revocation = true;
 }
 
 const TriggerQueue::Item* TriggerQueue::SearchedItem(const ActiveRule& rule,
@@ -121,15 +125,37 @@ void TriggerQueue::Advance(const std::shared_ptr<const ActiveRule>& rule, Trigge
     const bool is_older = search.older_unqueued != 0;
     if (is_older) --search.older_unqueued;
     if (parts_.triggers.Find(uid) == nullptr) continue;
-    Item item{.rule = rule, .causes = kResync, .is_searched = true};
-    if (is_older && search.delays_revocation) item.urgency = controllers::Urgency::kRevocation;
-    Add(uid, {}, std::move(item));
+    Add(uid, {}, {.rule = rule, .causes = kResync, .is_searched = true});
     if (is_older) search.older_queued.insert(uid);
     search.queued.insert(uid);
     ++awaited;
   }
   search.is_running = awaited != 0;
   if (!search.is_running) base::ShrinkToFit(search.unqueued);
+  if (search.delays_revocation) PreferOlderTriggers(*rule, search);
+}
+
+void TriggerQueue::PreferOlderTriggers(const ActiveRule& rule, const TriggerSearch& search) {
+  using enum controllers::Urgency;
+  // A rule can have thousands of older triggers, so they leave half of the jobs to new tenants and
+  // other revocations.
+  constexpr std::ptrdiff_t kMostAtOnce = 5;
+  const auto is_preferred = [&](const std::string& uid) {
+    const Item* item = SearchedItem(rule, uid);
+    return item != nullptr && item->urgency == kRevocation;
+  };
+  std::ptrdiff_t preferred = std::ranges::count_if(search.older_queued, is_preferred);
+  for (const std::string& uid : search.older_queued) {
+    if (preferred >= kMostAtOnce) return;
+    Work& work = work_.at(uid);
+    const Item* searched = SearchedItem(rule, uid);
+    for (Item& item : work.waiting) {
+      if (&item != searched || item.urgency == kRevocation) continue;
+      item.urgency = kRevocation;
+      Schedule(uid, work);
+      ++preferred;
+    }
+  }
 }
 
 void TriggerQueue::AdvanceSearches() {
@@ -150,11 +176,9 @@ void TriggerQueue::AdvanceSearches() {
   if (!searching_.empty()) searches_.StartWithin(kPeriodMilliseconds);
   if (!has_ended && !has_ended_older) return;
   for (auto& [uid, work] : work_) {
-    for (Item& item : work.waiting) {
-      if (!item.awaits_heirs) continue;
-      const bool may_revoke = HasRevocable(*item.rule, uid);
-      if (may_revoke) item.urgency = controllers::Urgency::kRevocation;
-      if (may_revoke || has_ended) Schedule(uid, work);
+    for (const Item& item : work.waiting) {
+      if (item.awaits_heirs && (has_ended || item.urgency == controllers::Urgency::kRevocation))
+        Schedule(uid, work);
     }
   }
 }

@@ -58,15 +58,15 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   for (Downstream& object : task.state.objects) {
     object = parts_.generated.Completed(owner, object);
     object.is_awaited = parts_.generated.IsContestedBy(object.ref, is_waiting);
-    const bool is_revocable = object.heir.empty() && IsRevocable(active, uid, object);
+    object.is_revocable = object.heir.empty() && IsRevocable(active, uid, object);
     const TriggerSearch& search = active.heir_search;
     object.may_have_unknown_heir =
         active.IsNewerThan(object) &&
         (!active.searched_objects.contains(object.uid) ||
-         (is_revocable ? search.AwaitsOlderTriggers() : search.Delays(object)));
+         (object.is_revocable ? search.AwaitsOlderTriggers() : search.Delays(object)));
     const auto deletion = std::ranges::find(item.deletions, object.uid, &WaitingDeletion::uid);
     const bool has_waited = deletion != item.deletions.end() && deletion->last_serial == 0;
-    object.may_have_queued_heir = queue_.size() != 1 && !is_revocable && !has_waited;
+    object.may_have_queued_heir = queue_.size() != 1 && !object.is_revocable && !has_waited;
     if (!active.predecessor || object.confirmed_incarnation == active.incarnation) continue;
     const Remnant remnant = Remnant::Of(object, task.state, *active.predecessor);
     object.is_of_deleted_policy =

@@ -103,6 +103,8 @@ struct Downstream {
   // The UID of another trigger for which the rule generates the same object, or empty. The object
   // passes to this *heir* instead of being deleted.
   std::string heir = {};
+  // Deleting the object would be a *revocation*: it ends access, so it waits for no backlog.
+  bool is_revocable = false;
   // A trigger that is older than the rule may be an heir, but has not been evaluated yet.
   bool may_have_unknown_heir = false;
   // The queue may still have another trigger that generates the object, so its deletion must wait.

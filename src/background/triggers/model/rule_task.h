@@ -273,6 +273,8 @@ struct RuleOutcome {
   // True if a deletion must wait until the rule has run for older triggers, which may need the
   // object.
   bool awaits_heirs = false;
+  // True if such a deletion is a revocation (see Downstream::is_revocable).
+  bool revocation_awaits_heirs = false;
   // The UIDs of the objects whose deletion waits until the jobs of other triggers have ended.
   std::vector<std::string> waiting_deletions;
   // True if `waiting_deletions` is the only reason why the run has ended with a transient error.

@@ -350,6 +350,7 @@ base::Result<void> GenerateRun::CarryOut(const Decision& decision, const Downstr
   if (known.may_have_unknown_heir && decision.action == Action::kDelete &&
       decision.reason != Reason::kSourceMissing && !(is_kept && draws_values_)) {
     out_.awaits_heirs = true;
+    if (known.is_revocable) out_.revocation_awaits_heirs = true;
     return Transient("older triggers may need " + known.ref.Describe());
   }
   if (is_kept) {
