@@ -98,12 +98,18 @@ observe() {
   switch_webhooks_on
 }
 
-# await_backlog SECONDS: waits at most that long until no trigger is pending. It leaves the last list of triggers in `backlog`.
+# await_backlog SECONDS: waits at most that long until no trigger is pending. It leaves the last list of triggers that it could read
+# in `backlog`, and fails if three reads in a row have failed.
+backlog=''
 await_backlog() {
-  local deadline=$((SECONDS + $1))
+  local deadline=$((SECONDS + $1)) failures=0 list
   while :; do
-    backlog=$(portcullis triggers list --service "$namespace/portcullis" 2> /dev/null) || true
-    if ((SECONDS >= deadline)) || ! grep --quiet '^pending ' <<< "$backlog"; then return 0; fi
+    if list=$(portcullis triggers list --service "$namespace/portcullis" 2> /dev/null) || (($? == 1)); then
+      backlog=$list failures=0
+      if ((SECONDS >= deadline)) || ! grep --quiet '^pending ' <<< "$backlog"; then return 0; fi
+    elif ((++failures == 3)); then
+      return 1
+    fi
     sleep 1
   done
 }

@@ -28,7 +28,7 @@ leader_is_paused() {
 }
 end=$((SECONDS + 60))
 while ((SECONDS < end)) && leader_is_paused 2> /dev/null; do sleep 1; done
-await_backlog $((end - SECONDS))
+await_backlog $((end - SECONDS)) || echo "warning: cannot read the backlog, so the comparison may show work that is under way" >&2
 
 # This scan reads the objects itself, so it also shows what the leader has missed. The cut-over is done, whatever it finds.
 echo "Portcullis has taken over. Comparing the generated objects with their rules:" >&2

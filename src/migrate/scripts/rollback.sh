@@ -90,7 +90,7 @@ await observe
 sleep 3 # for all API servers to call it
 
 # Kyverno knows nothing of the triggers that came before, so Portcullis gets some time to finish them.
-await_backlog 30
+await_backlog 30 || true
 
 # Kyverno follows only the clone sources that have its label, which Portcullis does not need.
 status --unlabeled-sources | while read -r place source; do
@@ -106,7 +106,9 @@ save() {
   fi
 }
 # That scan can take minutes, and its labels are new work, so the backlog is read again.
-await_backlog 5
+if ! await_backlog 5 && has_controllers; then
+  echo "warning: cannot read the backlog, so unfinished triggers, held objects and unclaimed objects may be missing from $dir" >&2
+fi
 save 'pending|failed|deleting' unfinished-triggers.txt "Kyverno may never see the triggers in"
 save held held-objects.txt "Kyverno may overwrite, and will not delete, the held objects in"
 save unclaimed unclaimed-objects.txt "Kyverno may delete the unclaimed objects in"
