@@ -148,6 +148,14 @@ void AddRuleEffects(const background::TriggerRule& rule, std::vector<Effect>& ou
     add("its clones will stay when you delete the rule", "Delete them yourself then.");
 }
 
+base::Result<background::StoredState> ReadJournalOf(background::ClusterClient& client,
+                                                    const Portcullis& portcullis) {
+  background::RuntimeOptions place;
+  place.ns = portcullis.ns;
+  place.name = "portcullis";
+  return ReadState(client, place);
+}
+
 }  // namespace
 
 base::Result<std::vector<Effect>> EffectsOfEndingPrediction(background::ClusterClient& client,
@@ -157,14 +165,12 @@ base::Result<std::vector<Effect>> EffectsOfEndingPrediction(background::ClusterC
       controllers::Selection enabled,
       controllers::Selection::Parse(CommaItems(portcullis.webhook->program().Flag("controllers"))));
   enabled.cleanup = enabled.ttl = false;
-  background::RuntimeOptions place;
-  view.own_namespace = place.ns = portcullis.ns;
-  place.name = "portcullis";
+  view.own_namespace = portcullis.ns;
   std::vector<Effect> out;
   PC_ASSIGN(const background::Backlog backlog,
-            background::Backlog::Read(client, place.ns, place.name));
+            background::Backlog::Read(client, portcullis.ns, "portcullis"));
   AddBacklog(backlog, out);
-  PC_ASSIGN(background::StoredState stored, ReadState(client, place));
+  PC_ASSIGN(background::StoredState stored, ReadJournalOf(client, portcullis));
   NoteUpgrade(view, stored.checkpoint);
   PC_TRY(AddChanges(client, view, enabled, stored, out));
   for (const auto& [id, record] : stored.checkpoint.rules) {
@@ -183,6 +189,18 @@ base::Result<std::vector<Effect>> EffectsOfEndingPrediction(background::ClusterC
          "it will delete what it no longer generates, also for a cause that Kyverno would have "
          "missed, such as a trigger that is scaled, or deleted during an outage",
          "If its objects must never be deleted, turn synchronize off."});
+  return out;
+}
+
+base::Result<std::vector<std::string>> RulesThatStillHold(background::ClusterClient& client,
+                                                          const Portcullis& portcullis) {
+  PC_ASSIGN(const background::StoredState stored, ReadJournalOf(client, portcullis));
+  std::vector<std::string> out;
+  for (const auto& [id, record] : stored.checkpoint.rules) {
+    if (record.was_predicted && !record.is_removed)
+      out.push_back("the controllers hold deletions until they have checked all triggers of " +
+                    RuleTitle(id));
+  }
   return out;
 }
 

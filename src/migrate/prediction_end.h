@@ -2,7 +2,7 @@
 #define PORTCULLIS_MIGRATE_PREDICTION_END_H_
 
 // Lists the effects of the last step of a migration, after which the controllers no longer predict
-// what Kyverno would do (docs/migrating-from-kyverno.md). The function only reads, and blocks on
+// what Kyverno would do (docs/migrating-from-kyverno.md). The functions only read, and block on
 // the API server.
 
 #include <string>
@@ -26,6 +26,11 @@ struct Effect {
 base::Result<std::vector<Effect>> EffectsOfEndingPrediction(background::ClusterClient& client,
                                                             const Portcullis& portcullis,
                                                             background::PolicyView view);
+
+// The first leader without the prediction holds each deletion until it has checked all triggers of
+// the rule. Returns a sentence for each rule for which it has not done so yet.
+base::Result<std::vector<std::string>> RulesThatStillHold(background::ClusterClient& client,
+                                                          const Portcullis& portcullis);
 
 }  // namespace portcullis::migrate
 

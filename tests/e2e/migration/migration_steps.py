@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """Whichever script of `migrate plan` runs, and wherever it fails, one engine enforces and at most one runs controllers: migration_steps [SEED [RUNS]]"""
 
+import base64
+import gzip
 import json
 import pathlib
 import random
@@ -149,16 +151,22 @@ def test_gates():
     )
     runner.simulation.stuck = set()
     runner.write_tool("helm", "exit 1")
-    status, _, state = runner.script("rollback.sh")
+    unreadable = runner.write_tool(
+        "unreadable", f'[[ $1 == triggers ]] || exec {shlex.quote(str(stage.BINARY))} "$@"\nexit 2'
+    )
+    status, text, state = runner.script("rollback.sh", PORTCULLIS=unreadable)
+    check("a backlog that cannot be saved gives a warning", "warning: cannot read the backlog" in text, text[-2500:])
     check("after Helm has failed, the next step is still the rollback", status and state["next"]["step"] == "roll-back")
     runner.use_helm(helm)
-    # No controller runs here. The hold begins while the script looks for the sources of clones.
+    # No controller runs here. The hold begins while the script looks for the sources of clones, and the next read fails.
     with_backlog = runner.write_tool(
         "with-backlog",
         f"""[[ $* != *--unlabeled-sources* ]] || touch scanned
 [[ $1 == triggers ]] || exec {shlex.quote(str(stage.BINARY))} "$@"
+[[ ! -e scanned || -e failed ]] || {{ touch failed; exit 2; }}
 [[ ! -e scanned ]] || echo held Secret a/b
-echo failed Namespace c""",
+echo failed Namespace c
+exit 1""",
     )
     runner.rolls_back_another_owner(PORTCULLIS=with_backlog)
     saved = [(plan / name).read_text() for name in ("held-objects.txt", "unfinished-triggers.txt")]
@@ -212,6 +220,26 @@ def test_interruptions():
     check_the_comparison()
 
 
+def check_the_last_step():
+    """No controller runs here, so the test writes the checkpoint of a leader that checks the triggers."""
+
+    def store(**record):
+        rules = {"ClusterPolicy//team/r": {"apiVersion": "kyverno.io/v1", **record}}
+        packed = base64.b64encode(gzip.compress(json.dumps({"version": 1, "rules": rules}).encode())).decode()
+        patch = json.dumps({"data": {"checkpoint": packed}})
+        site.kubectl("-n", "gate", "patch", "secret", "portcullis-journal-0", "--patch", patch)
+
+    store(predicted=True)
+    status, text, _ = runner.script("stop-predicting.sh", MIGRATE_ACCEPT_CHANGES="yes", MIGRATE_TIMEOUT="5s")
+    check(
+        "the last step waits until deletions are no longer held",
+        status != 0 and "checked all triggers of ClusterPolicy team, rule r" in text,
+        text[-2500:],
+    )
+    store()
+    check("and then ends", site.migrate("status", "--before=stop-predicting")[0] == 0)
+
+
 def test_uninstall():
     records = helm_record(KYVERNO.release, "default", KYVERNO.namespace), helm_record(KYVERNO.release, "gate", "gate")
     wrapped = "# Source: kyverno/charts/kyverno/templates/admission-controller/deployment.yaml"
@@ -256,6 +284,7 @@ def test_uninstall():
     runner.is_refused("cut-over.sh", "Kyverno is no longer installed")
     runner.is_refused("stop-kyverno.sh", "Kyverno is no longer installed")
     check("and the controllers go on", site.migrate("status")[1]["controllers"] == ["portcullis"])
+    check_the_last_step()
     site.kubectl("-n", "gate", "annotate", "lease", "portcullis", "portcullis/controllers=off")
     check("a pause is a problem once Kyverno is gone", "are paused" in str(site.migrate("status")[1]["problems"]))
     check("names are never commands", not (cluster.folder / "hacked").exists())
