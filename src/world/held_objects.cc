@@ -29,6 +29,13 @@ const HeldObject& Viewpoint::Get(const HeldChain& chain) {
   return held;
 }
 
+const HeldObject* Viewpoint::Listed(const HeldChain& chain, std::string_view api_version,
+                                    std::string_view kind) {
+  if (IsLimitKind(api_version, kind)) return NearestLimit(chain);
+  const HeldObject& held = Nearest(chain);
+  return Lists(held) ? &held : nullptr;
+}
+
 const HeldObject* Viewpoint::NearestLimit(const HeldChain& chain) {
   if (chain.first->file.empty()) return chain.first;
   std::vector<const HeldObject*> candidates;
@@ -84,10 +91,11 @@ const HeldObject& Viewpoint::NearestOf(std::span<const HeldObject* const> candid
 
 bool Viewpoint::Lists(const HeldObject& held) {
   using Relation = Environments::Relation;
-  if (environments_ == nullptr && manifests_.contains(held.file)) RecordIfForeign(held);
-  if (held.file.empty() || environments_ == nullptr) return true;
+  if (held.file.empty()) return true;
   const auto [known, is_new] = relations_.try_emplace(held.file, Relation::kOne);
-  if (is_new) known->second = environments_->Between(file_, held.file);
+  if (is_new && environments_ != nullptr) known->second = environments_->Between(file_, held.file);
+  // Between compares only the innermost names, which are equal in dev/live-chat and prod/live-chat.
+  if (known->second == Relation::kOne && manifests_.contains(held.file)) RecordIfForeign(held);
   if (known->second == Relation::kDoubtful && mixed_file_.empty()) mixed_file_ = held.file;
   return known->second != Relation::kOther;
 }

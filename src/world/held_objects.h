@@ -79,16 +79,14 @@ class Viewpoint {
   const HeldObject& Nearest(const HeldChain& chain);
   // Like Nearest, for a lookup by name. It records the object if it belongs to another environment.
   const HeldObject& Get(const HeldChain& chain);
-  // Like Nearest, for a LimitRange or ResourceQuota. Returns null if all objects of the chain
-  // belong to other clusters.
-  const HeldObject* NearestLimit(const HeldChain& chain);
+  // Like Nearest, for a list of objects of this kind. Returns null if the list leaves the object
+  // out, because it belongs to another cluster.
+  const HeldObject* Listed(const HeldChain& chain, std::string_view api_version,
+                           std::string_view kind);
   // `file` is borrowed; empty: none.
   void Prefer(std::string_view file) { preferred_ = file; }
   // The equally near objects of several files, if they differ, since the last call.
   std::vector<const HeldObject*> TakeRivals() { return std::exchange(rivals_, {}); }
-
-  // Whether a list that is made here has the object: not if it belongs to another environment.
-  bool Lists(const HeldObject& held);
 
   // A file whose objects a list had though they may belong to another environment; empty: none.
   std::string_view mixed_file() const { return mixed_file_; }
@@ -103,6 +101,11 @@ class Viewpoint {
   std::vector<const HeldObject*> TakeForeignObjects() { return std::exchange(foreign_, {}); }
 
  private:
+  // Like Nearest, for a LimitRange or ResourceQuota. Returns null if all objects of the chain
+  // belong to other clusters.
+  const HeldObject* NearestLimit(const HeldChain& chain);
+  // Whether a list that is made here has the object: not if it belongs to another environment.
+  bool Lists(const HeldObject& held);
   const HeldObject& NearestOf(std::span<const HeldObject* const> candidates);
   FilePlacement PlacementOf(const HeldObject& held);
   void RecordIfForeign(const HeldObject& held);

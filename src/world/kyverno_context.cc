@@ -196,12 +196,15 @@ Lookup DocumentKyvernoContext::ListResources(const ResourceName& resource, std::
       return UnknownList(resource);
     return Lookup::Found(ListOf({}, arena));
   }
+  const auto& [group, version, kind] = target.key;
+  const std::string api_version = ApiVersion(group, version);
   std::vector<Value> items;
   for (const auto& [key, objects] : *target.objects) {
     if (!ns.empty() && !IsIn(target, key.first, ns)) continue;
-    const HeldObject& held = from_ == nullptr ? *objects.first : from_->Nearest(objects);
-    if (from_ != nullptr && !from_->Lists(held)) continue;
-    const Value object = Served(target, held, resource.as_written, arena);
+    const HeldObject* held =
+        from_ == nullptr ? objects.first : from_->Listed(objects, api_version, kind);
+    if (held == nullptr) continue;
+    const Value object = Served(target, *held, resource.as_written, arena);
     if (HasLabels(object, labels)) items.push_back(object);
   }
   return Lookup::Found(ListOf(items, arena));

@@ -102,15 +102,9 @@ std::vector<doc::Value> DocumentParams::List(std::string_view api_version, std::
               [](const Entry* a, const Entry* b) { return a->number < b->number; });
   }
   for (const Entry* entry : found) {
-    if (from_ != nullptr && IsLimitKind(api_version, kind)) {
-      if (const HeldObject* limit = from_->NearestLimit(entry->objects))
-        out.push_back(data_->held_.Stored(*limit, api_version));
-      continue;
-    }
-    const HeldObject& held =
-        from_ == nullptr ? *entry->objects.first : from_->Nearest(entry->objects);
-    if (from_ == nullptr || from_->Lists(held))
-      out.push_back(data_->held_.Stored(held, api_version));
+    const HeldObject* held =
+        from_ == nullptr ? entry->objects.first : from_->Listed(entry->objects, api_version, kind);
+    if (held != nullptr) out.push_back(data_->held_.Stored(*held, api_version));
   }
   return out;
 }

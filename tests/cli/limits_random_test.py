@@ -69,6 +69,7 @@ class Parts(LimitScenario):
             placed("shop", obj("v1", "ServiceAccount", "shared")),
             *self.some(quota("shared")),
         )
+        inner = self.random.choice(["", "", "/live-chat"])
         for name in names:
             space = self.random.choice(["shop", "shop", f"shop-{name}"])
             limit_name = self.random.choice(["range", name])
@@ -78,7 +79,7 @@ class Parts(LimitScenario):
                 self.write(f"{parent}{name}/setup/{one['kind']}.yaml", one)
             self.write_workloads(parent + name, name, space)
             ingress = obj("networking.k8s.io/v1", "Ingress", f"{name}-web", spec={"rules": [{"host": "example.com"}]})
-            self.write(f"{parent}{name}/ingress.yaml", placed(space, ingress))
+            self.write(f"{parent}{name}{inner}/ingress.yaml", placed(space, ingress))
         return {name: [f"{parent}common", parent + name] for name in names}
 
     def draw_siblings(self):

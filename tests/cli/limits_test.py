@@ -41,6 +41,22 @@ class Directories(LimitScenario):
                     self.write(f"repo/{limit_file}.yaml", defaults())
                     self.cli(f"apply policy.yaml -r repo --strict {flags}", 0 if applies else 1)
 
+    def test_a_policy_lists_the_limits_that_the_pod_meets(self):
+        listed = "dyn(resource.List('v1', 'limitranges', 'shop')).items.size() > 0"
+        self.write("policy.yaml", validating("p", listed))
+        for directory, applies in ("production", True), ("live-chat", True), ("dev", False):
+            with self.subTest(directory=directory):
+                shutil.rmtree(self.root / "repo", ignore_errors=True)
+                self.write("repo/prod/web.yaml", app(kind="Pod"))
+                self.write(f"repo/{directory}/limit.yaml", defaults())
+                self.cli("apply policy.yaml -r repo --strict", 0 if applies else 1)
+
+    def test_a_list_warns_of_another_environment_whatever_its_subdirectories_are_named(self):
+        self.write("policy.yaml", validating("p", "dyn(resource.List('v1', 'configmaps', 'shop')).items.size() > 0"))
+        self.write("repo/prod/live-chat/web.yaml", app(kind="Pod"))
+        self.write("repo/dev/live-chat/one.yaml", placed("shop", obj("v1", "ConfigMap", "settings")))
+        self.cli("apply policy.yaml -r repo --strict", 3, "settings " + FOREIGN)
+
     def test_a_lookup_elsewhere_does_not_loosen_the_rule(self):
         context = [{"name": "all", "apiCall": {"urlPath": "/api/v1/limitranges"}}]
         self.write("policy.yaml", *ANY_POD, classic("lists", "Secret", context=context, validate={"deny": {}}))
