@@ -73,10 +73,23 @@ class ReplacedFalseFinder {
     if (!value.is_map()) return;
     for (const std::string_view field : kFields)
       visit(std::string(field), doc::FieldAt(value, field));
+    CheckVariables(value);
     if (const auto operation = pattern::ParseOperator(value.StringAt("operator"))) {
       CheckSide(value, *operation, /*is_key=*/true);
       CheckSide(value, *operation, /*is_key=*/false);
     }
+  }
+
+  // Checks the comparisons in the context variables of a rule, a loop or a target.
+  void CheckVariables(const Value& scope) {
+    path_.emplace_back("context");
+    const auto count = static_cast<std::int64_t>(doc::Items(scope, "context").size());
+    for (std::int64_t i = 0; i < count; ++i) {
+      const Query definition = DefinitionAt(Below(path_, {i, "variable"}));
+      if (const auto tree = jmespath::syntax::Parse(definition.source); tree.ok())
+        CheckComparisons((*tree)->root(), definition);
+    }
+    path_.pop_back();
   }
 
   // Warns if the condition's `key` or `value` has a `||` default that gives another result than
@@ -131,8 +144,7 @@ class ReplacedFalseFinder {
       check((*tree)->root(), definition);
   }
 
-  // Returns the expression of the innermost context entry with this name. Its source is empty
-  // unless the entry is a `variable` with a `jmesPath`, or with a single `{{ }}` as its `value`.
+  // Returns the expression of the innermost context entry with this name.
   Query DefinitionOf(std::string_view name) {
     doc::Path path;
     for (doc::Path scope; const doc::PathStep& step : path_) {
@@ -143,7 +155,12 @@ class ReplacedFalseFinder {
       }
       scope.push_back(step);
     }
-    if (path.empty()) return {};
+    return path.empty() ? Query() : DefinitionAt(path);
+  }
+
+  // Returns the expression of a context entry's `variable`. Its source is empty unless the variable
+  // has a `jmesPath`, or a single `{{ }}` as its `value`.
+  Query DefinitionAt(const doc::Path& path) {
     const Value variable = doc::ValueAt(document_.root, path);
     if (const std::string_view source = variable.StringAt("jmesPath"); !source.empty())
       return {std::string(source), Below(path, {"jmesPath"})};

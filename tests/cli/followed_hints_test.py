@@ -638,6 +638,13 @@ class ReplacedFalse(Scenario):
         inner = [{"name": "found", "variable": {"value": True}}]
         self.assertFalse(self.warns(put(policy, "spec/rules/0/validate/foreach/0/context", inner)))
 
+    def test_it_finds_a_comparison_inside_a_context_variable(self):
+        for default, warns in ("`true`", True), ("`false`", False):
+            source = f"({self.FIELD} || {default}) == `false`"
+            for variable in {"jmesPath": source}, {"value": "{{ " + source + " }}"}:
+                policy = with_context(denies("Equals", True), {"variable": variable})("found")
+                self.assertEqual(self.warns(*policy), warns, policy)
+
     def test_it_spares_what_cannot_be_false(self):
         for key in LABELS + "team || ''", "element.workingDir || `true`", "contains(element.name, 'a') || `true`":
             self.assertFalse(self.warns(*denies_container("Equals", False)(key)), key)
