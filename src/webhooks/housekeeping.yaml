@@ -125,7 +125,7 @@
   example: {<<: *of-node, operation: UPDATE, subResource: status, userInfo: *kubelet, object: *node, oldObject: *node}
 
 - sender: The node controller
-  change: Changes nothing of a Node but taints whose key starts with `node.kubernetes.io/`
+  change: Changes only those taints of a Node whose key starts with `node.kubernetes.io/`
   effect: never-denied
   blocked: new nodes keep the taint node.kubernetes.io/not-ready, so no Pod is scheduled
   condition: >-

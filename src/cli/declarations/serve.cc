@@ -68,8 +68,8 @@ void AddServeControllers(Command& command, ServeArgs& serve) {
   flags.Add("--deletion-grace-period DURATION", &serve.deletion_grace_period,
             "how long generated objects stay after their clone source, rule or policy disappears");
   flags.Add("--protect-generation-labels", &tuning.protects_generation_labels,
-            "only the controllers and users who may edit a policy can set its generate.kyverno.io "
-            "labels on objects; =false turns this off");
+            "let a user set the generate.kyverno.io labels on an object only if the user may edit "
+            "the policy that they name; =false turns this off");
   flags.Add("--controllers-account,--backgroundServiceAccountName USER",
             &tuning.controllers_account,
             "the user that runs the controllers, whose permissions are checked when a policy is "

@@ -129,8 +129,8 @@ void AddNow(FlagGroup group, Args& args, const std::string& purpose) {
 
 void AddShowSecrets(FlagGroup group, Args& args) {
   group.Add("--show-secrets", &args.show_secrets,
-            "show Secret values instead of *** (objects mutated or generated from files are never "
-            "masked)");
+            "show Secret values instead of ***. If the input is a file, mutated and generated "
+            "objects always show them");
 }
 
 void AddThreads(FlagGroup group, Args& args) {
