@@ -226,7 +226,7 @@ def test_a_rule_that_a_stranger_can_claim_gets_a_warning(site, ns):
     check("not a rule that grants nothing", not any("claiming" in text for text in warnings), warnings)
 
 
-def test_the_warning_about_a_lost_requester_names_the_flag_that_overrides_fail(site, ns):
+def test_the_warning_names_the_flag_that_overrides_fail(site, ns):
     start(site, "--ignore-failures")
     advice = "remove the server's flag --ignore-failures"
     check("a rule under Fail", eventually(lambda: advice in " ".join(site.create(noting(ns)).warnings)))
