@@ -204,6 +204,23 @@ void AnObjectWaitsForAFailingPolicyIntoWhichItWasMerged() {
   Expect(UidOf(claim()) == uid && PolicyOf(claim()) == "older");
 }
 
+void AnOlderPolicyWhoseWriteIsRefusedKeepsNoObjectThatItDoesNotGenerate() {
+  TeamCluster c(1);
+  TeamCluster::Policy older{"older", {"shared"}, /*is_cel=*/true};
+  const TeamCluster::Policy removed{"removed", {"claim"}, /*is_cel=*/true};
+  c.Refuse([](const match::AdmissionRequest& request) { return request.name == "shared"; });
+  c.Apply(older);
+  c.Apply(removed);
+  c.Deploy("ann");
+  older.revision = "edited";
+  c.Apply(older);
+  c.RunFor(3 * kResyncPeriod);
+  Expect(!c.server().Find("configmaps/team-0/claim-ann").is_null());
+  c.Remove(removed);
+  c.RunFor(3 * kResyncPeriod);
+  Expect(c.server().Find("configmaps/team-0/claim-ann").is_null());
+}
+
 void ADeletionDoesNotMutateANamesake() {
   Example e;
   e.BeginAsGiven({});
@@ -270,6 +287,7 @@ void RunWaitingExamples() {
   for (std::uint64_t seed = 1; seed <= 10; ++seed)
     ADeletionWaitsUntilTheWatchShowsItsTakeover(seed);
   AnObjectWaitsForAFailingPolicyIntoWhichItWasMerged();
+  AnOlderPolicyWhoseWriteIsRefusedKeepsNoObjectThatItDoesNotGenerate();
   ADeletionDoesNotMutateANamesake();
   for (const Form form : {Form::kClassic, Form::kCel})
     ATriggerThatGoesInTheFirstPauseTakesItsObject(form);

@@ -58,12 +58,16 @@ bool HasTakenOver(TriggerStates& states, const ActiveRule& rule, const std::stri
   });
 }
 
-// Returns true if `rule` may be meant to take `object` from the removed rule `id`, which began at
-// `since`. An older rule cannot be the renamed version, but an edit may have merged the two. That
-// weaker sign does not delay the end of access.
-bool MayReplace(const ActiveRule& rule, const std::string& id, const Moment& since,
+// Returns true if the rule of a failing item may be meant to take `object` from the removed rule
+// `id`, which began at `since`. An older rule cannot be the renamed version, but an edit may have
+// merged the two. That weaker sign does not delay the end of access.
+bool MayReplace(const TriggerQueue::Item& item, const std::string& id, const Moment& since,
                 const Downstream& object) {
+  const ActiveRule& rule = *item.rule;
   if (rule.since > since) return true;
+  // If only writes have failed, the rule has shown which objects it wants.
+  if (item.settled_causes == item.causes && !item.failed_takeovers.contains(object.ref.Key()))
+    return false;
   return MayHaveGainedObjects(*rule.rule) && rule.written > since && !GrantsAccess(object) &&
          MaySucceed(*rule.rule, id) &&
          MatchName(rule.rule->name_patterns, object.ref.name) != NameMatch::kNo;
@@ -302,7 +306,7 @@ RemovedRules::Obstacles TriggerController::ObstaclesToDeletion(const std::string
     if ((item.causes & kInherits) == 0) return;
     for (auto [at, end] = objects.equal_range(trigger.Key()); at != end; ++at) {
       if (!can_take(*item.rule, *at->second.ref.resource) ||
-          (is_broken && !MayReplace(*item.rule, id, since, at->second)))
+          (is_broken && !MayReplace(item, id, since, at->second)))
         continue;
       if (HasScopeOf(*item.rule->rule, id)) out.awaiting_successor.insert(at->second.uid);
       (item.failures.since ? out.by_object[at->second.uid] : out.for_all) = WaitsFor(item.rule->id);
