@@ -370,21 +370,25 @@ void Cluster::OnWrite(const Write& write) {
   });
 }
 
-void Cluster::WaitForOtherWebhook(const Value& object) {
-  if (const std::uint64_t delay = delay_of_ ? delay_of_(object) : 0; delay != 0)
-    scheduler_.Block([] { return false; }, delay);
+std::chrono::milliseconds Cluster::WaitForOtherWebhook(const Value& object) {
+  const std::uint64_t delay = delay_of_ ? delay_of_(object) : 0;
+  if (delay != 0) scheduler_.Block([] { return false; }, delay);
+  return std::chrono::milliseconds(delay);
 }
 
 ApiServer::Mutated Cluster::Mutate(const Value& object) {
   constexpr std::array kSeconds = {1, 2, 2, 3, 10, 30, 59, 60};
   ApiServer::Mutated out{object};
   if (MetadataField(object, "namespace") == "portcullis") return out;
-  WaitForOtherWebhook(object);
+  // The API server ends a request after a minute.
+  const auto time_left = std::chrono::floor<std::chrono::seconds>(std::chrono::minutes(1) -
+                                                                  WaitForOtherWebhook(object));
   if (const std::string_view name = MetadataField(object, "name"); name.starts_with(kRenamedPrefix))
     out.object = background::WithMetadata(
         object, "name", Value::String(name.substr(kRenamedPrefix.size())), server_.arena());
   if (admission_dice_.Chance(settings_.slow_creations))
-    out.extra_time = std::chrono::seconds(kSeconds[admission_dice_.Below(kSeconds.size())]);
+    out.extra_time =
+        std::min(time_left, std::chrono::seconds(kSeconds[admission_dice_.Below(kSeconds.size())]));
   return out;
 }
 

@@ -5,6 +5,7 @@
 // server in memory. Only the loading of policies and the webhook's HTTP side are stand-ins.
 
 #include <array>
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <list>
@@ -167,7 +168,7 @@ class Cluster {
   const Policies& CurrentPolicies();
   void LoadPolicies(Replica& replica);
   ApiServer::Mutated Mutate(const doc::Value& object);
-  void WaitForOtherWebhook(const doc::Value& object);
+  std::chrono::milliseconds WaitForOtherWebhook(const doc::Value& object);
   bool Admit(const match::AdmissionRequest& request);
   // Whether the webhook has answered that the request may pass.
   // Unless `is_routed`, the webhook gets the request even if none of its rules matches.
