@@ -27,8 +27,8 @@ base::Result<std::vector<Effect>> EffectsOfEndingPrediction(background::ClusterC
                                                             const Portcullis& portcullis,
                                                             background::PolicyView view);
 
-// The first leader without the prediction holds each deletion until it has checked all triggers of
-// the rule. Returns a sentence for each rule for which it has not done so yet.
+// Returns a sentence for each rule whose deletions are still left to the user (*held*). After the
+// last step, the controllers hold a rule's deletions until they have checked all of its triggers.
 base::Result<std::vector<std::string>> RulesThatStillHold(background::ClusterClient& client,
                                                           const Portcullis& portcullis);
 

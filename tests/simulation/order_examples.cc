@@ -39,7 +39,7 @@ class Tenants : public Cluster {
   void Revoke(const std::string& ns) {
     Patch("namespaces//" + ns, R"({"metadata":{"labels":{"home":null}}})");
   }
-  // Edits the rule of the ConfigMaps, whose writes then take `write_milliseconds` each.
+  // Edits both rules of the policy. Each write of a ConfigMap then takes `write_milliseconds`.
   void Edit(std::uint64_t write_milliseconds) {
     DelayWrites([write_milliseconds](const Value& object) -> std::uint64_t {
       return object.StringAt("kind") == "ConfigMap" ? write_milliseconds : 0;

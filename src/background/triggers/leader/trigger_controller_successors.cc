@@ -65,7 +65,7 @@ bool MayReplace(const TriggerQueue::Item& item, const std::string& id, const Mom
                 const Downstream& object) {
   const ActiveRule& rule = *item.rule;
   if (rule.since > since) return true;
-  // If only writes have failed, the rule has shown which objects it wants.
+  // If only writes have failed, `failed_takeovers` lists all objects that the rule would take.
   if (item.settled_causes == item.causes && !item.failed_takeovers.contains(object.ref.Key()))
     return false;
   return MayHaveGainedObjects(*rule.rule) && rule.written > since && !GrantsAccess(object) &&

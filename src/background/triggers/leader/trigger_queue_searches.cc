@@ -137,8 +137,8 @@ void TriggerQueue::Advance(const std::shared_ptr<const ActiveRule>& rule, Trigge
 
 void TriggerQueue::PreferOlderTriggers(const ActiveRule& rule, const TriggerSearch& search) {
   using enum controllers::Urgency;
-  // A rule can have thousands of older triggers, so they leave half of the jobs to new tenants and
-  // other revocations.
+  // A rule can have thousands of older triggers. This limit keeps half of the ten jobs free for new
+  // Namespaces and other revocations.
   constexpr std::ptrdiff_t kMostAtOnce = 5;
   const auto is_preferred = [&](const std::string& uid) {
     const Item* item = SearchedItem(rule, uid);
