@@ -12,13 +12,20 @@
 #include "base/shrink.h"
 
 namespace portcullis::background {
+namespace {
+
+// Returns true once the first list of each of the rule's trigger kinds has arrived or failed.
+bool CanSearch(const TriggerWatches& triggers, const ActiveRule& rule) {
+  return std::ranges::all_of(rule.resources, [&triggers](const auto& item) {
+    return triggers.IsSynced(item.first) || triggers.CannotList(item.first);
+  });
+}
+
+}  // namespace
 
 bool TriggerQueue::Search(const std::shared_ptr<const ActiveRule>& rule, TriggerSearch& search,
                           bool includes_older) {
-  const auto has_answered = [this](const auto& item) {
-    return parts_.triggers.IsSynced(item.first) || parts_.triggers.CannotList(item.first);
-  };
-  if (search.is_running || !std::ranges::all_of(rule->resources, has_answered)) return false;
+  if (search.is_running || !CanSearch(parts_.triggers, *rule)) return false;
   const std::string& tenant = rule->rule->policy->info->ns;
   std::vector<std::string> older;
   for (const auto& [path, resource] : rule->resources) {
@@ -71,8 +78,9 @@ void TriggerQueue::AwaitHeirs(const RuleTask& task, const RuleOutcome& outcome, 
   };
   if (!std::ranges::all_of(task.state.objects, is_covered)) {
     // A search that does not cover the object may last as long as the backlog. A revocation cannot
-    // wait for its end, so the search starts again.
-    if (outcome.revocation_awaits_heirs) rule.heir_search = {};
+    // wait for its end, so the search starts again. Other objects rely on the old search until the
+    // new one can start.
+    if (outcome.revocation_awaits_heirs && CanSearch(parts_.triggers, rule)) rule.heir_search = {};
     if (!Search(item.rule, rule.heir_search, /*includes_older=*/true)) return;
     cover(task.state);
     for (const auto& [owner, state] : parts_.states.OfRule(rule.id)) cover(state);
