@@ -248,7 +248,7 @@ void Runtime::Tick() {
       parts.manager->election().Release();
     released_ = (!parts.manager || parts.manager->election().released()) &&
                 (!parts.reports.has_observations() || env_.shows_pause || now >= parts.report_by) &&
-                (parts.screen.size() + parts.recorder.held() == 0 ||
+                ((parts.screen.size() == 0 && parts.recorder.IsIdle()) ||
                  now >= parts.release_by + kHeldRequestGrace);
   }
   const bool leads = parts.manager && parts.manager->may_write() && env_.view != nullptr &&
@@ -291,6 +291,7 @@ void Runtime::Tick() {
 
 void Runtime::Release() {
   client_->Post([this] {
+    env_.is_stopping = true;
     if (parts_->release_by == 0) parts_->release_by = uv_now(env_.loop()) + 2000;
     Tick();
   });

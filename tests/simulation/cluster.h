@@ -90,6 +90,8 @@ class Cluster {
   Cluster(const Cluster&) = delete;
   Cluster& operator=(const Cluster&) = delete;
 
+  // Starts a task that runs beside the others once the simulation continues.
+  void Start(std::function<void()> task) { scheduler_.Start(std::move(task)); }
   // Each of these runs the simulation until it is done.
   void RunFor(std::uint64_t milliseconds) { scheduler_.RunFor(milliseconds); }
   Response Send(const Request& request);

@@ -111,6 +111,7 @@ class Example {
 void RunChangeExamples();
 void RunDayTwoExamples();
 void RunDeletionExamples();
+void RunJournalExamples();
 void RunKeptExamples();
 void RunLeaderChangeExamples();
 void RunOrderExamples();

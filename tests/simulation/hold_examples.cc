@@ -378,6 +378,7 @@ int RunExamples() {
   RunChangeExamples();
   RunDayTwoExamples();
   RunDeletionExamples();
+  RunJournalExamples();
   RunKeptExamples();
   RunLeaderChangeExamples();
   RunOrderExamples();

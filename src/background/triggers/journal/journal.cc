@@ -18,6 +18,24 @@ using doc::Value;
 
 namespace {
 
+// At this rate, the next write to a full shard waits eight seconds, which is less than the default
+// timeout of a webhook.
+constexpr std::uint64_t kBytesPerSecond = std::uint64_t{128} << 10;
+constexpr std::uint64_t kBytesAtOnce = std::uint64_t{16} << 20;
+
+constexpr std::uint64_t MillisecondsFor(std::uint64_t bytes) {
+  return bytes * 1000 / kBytesPerSecond;
+}
+
+// Returns about how many bytes etcd needs for the Secret. Its managedFields repeat each key.
+std::size_t StoredBytes(const Value& secret) {
+  std::size_t bytes = 0;
+  for (const auto& [key, value] : MapAt(secret, "data").as_map())
+    bytes +=
+        2 * key.as_string().size() + (value.is_string() ? value.as_string().size() / 4 * 3 : 0);
+  return bytes;
+}
+
 // Returns true if the API server has rejected a write as too large. The status 422 alone does not
 // show that, because admission policies deny with it too.
 bool IsTooLarge(const kube::ApiAnswer& answer) {
@@ -65,7 +83,9 @@ base::Result<std::map<std::string, std::string>> ReadJournal(ClusterClient& clie
 }
 
 JournalWriter::JournalWriter(Environment& env)
-    : env_(env), recovery_(env.loop(), [this] { ForgetComplaints(); }) {}
+    : env_(env), recovery_(env.loop(), [this] { ForgetComplaints(); }), pace_(env.loop(), [this] {
+        for (std::size_t shard = 0; shard < shards_.size(); ++shard) Flush(shard);
+      }) {}
 
 void JournalWriter::ForgetComplaints() {
   for (std::size_t i = 0; i < shards_.size(); ++i) {
@@ -89,9 +109,24 @@ void JournalWriter::Set(std::size_t shard, const std::string& key, std::string p
   Flush(shard);
 }
 
+std::size_t JournalWriter::UnsentBytes(std::size_t shard) const {
+  std::size_t bytes = 0;
+  for (const Batch& batch : shards_[shard].next) bytes += batch.bytes;
+  return bytes;
+}
+
+bool JournalWriter::IsWriting() const {
+  return std::ranges::any_of(
+      shards_, [](const Shard& shard) { return shard.call != 0 || !shard.next.empty(); });
+}
+
 void JournalWriter::Flush(std::size_t shard) {
+  // The wait is cut into short steps, so that a shutdown ends it.
+  constexpr std::uint64_t kStepMilliseconds = 20;
   Shard& own = shards_[shard];
   if (own.call != 0 || own.next.empty()) return;
+  if (!env_.is_stopping && own.paced_until > uv_now(env_.loop()) + MillisecondsFor(kBytesAtOnce))
+    return pace_.StartWithin(kStepMilliseconds);
   own.sent = std::move(own.next.front());
   own.next.pop_front();
   Send(shard, /*creates=*/false);
@@ -135,7 +170,11 @@ void JournalWriter::Send(std::size_t shard, bool creates) {
   const auto on_answer = [=, this](const kube::ApiAnswer& answer) {
     shards_[shard].is_full = IsTooLarge(answer);
     if (creates && answer.is_conflict()) return Send(shard, /*creates=*/false);
-    if (answer.ok()) return finish(true, {}, MetadataField(answer.object, "resourceVersion"));
+    if (answer.ok()) {
+      std::uint64_t& until = shards_[shard].paced_until;
+      until = std::max(until, uv_now(env_.loop())) + MillisecondsFor(StoredBytes(answer.object));
+      return finish(true, {}, MetadataField(answer.object, "resourceVersion"));
+    }
     if (creates || !IsMissing(answer)) return finish(false, answer.problem);
     shards_[shard].call = env_.client.api().Send(
         {.target = SwitchesPath(env_.ns, env_.name), .silence = 5'000}, create_unless_helm_does);
@@ -143,7 +182,6 @@ void JournalWriter::Send(std::size_t shard, bool creates) {
   shards_[shard].call = env_.client.api().Send(
       {.target = creates ? path : path + "/" + name,
        .method = creates ? "POST" : "PATCH",
-       .accept = kube::kMetadataOnly,
        .content_type = creates ? "application/json" : "application/merge-patch+json",
        .body = json::ToString(
            MapWithoutUnset(arena, {{"metadata", metadata}, {"data", data.Build(arena)}})),

@@ -7,6 +7,7 @@
 
 #include <array>
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <functional>
 #include <map>
@@ -61,6 +62,10 @@ base::Result<std::map<std::string, std::string>> ReadJournal(ClusterClient& clie
 // Sets and removes entries with merge patches. Changes that arrive while a patch is under way are
 // sent together in the next one. Such a batch is limited to kMaxBatchBytes, so that an entry that
 // does not fit makes few others fail. Use it only on the thread of the event loop.
+//
+// Each patch makes etcd store the whole Secret again, and keep that version for up to ten minutes.
+// So that a long burst cannot fill etcd, a writer stores at most 128 KiB a second in each shard,
+// after a first 16 MiB. Changes wait for their turn, except while the replica shuts down.
 class JournalWriter {
  public:
   static constexpr std::size_t kMaxBatchBytes = std::size_t{128} << 10;
@@ -76,6 +81,10 @@ class JournalWriter {
   void Set(std::size_t shard, const std::string& key, std::string packed, Done done);
   // Returns true if the API server has rejected the shard's last write as too large.
   bool IsFull(std::size_t shard) const { return shards_[shard].is_full; }
+  // Returns the size of the shard's entries that have not been sent yet, as PackEntry encodes them.
+  std::size_t UnsentBytes(std::size_t shard) const;
+  // Returns true while a change waits for its turn, or for the API server's answer.
+  bool IsWriting() const;
 
  private:
   // The changes of one patch, and the callbacks that wait for it.
@@ -88,13 +97,15 @@ class JournalWriter {
     std::deque<Batch> next;
     Batch sent;
     kube::ApiClient::CallId call = 0;
+    // The loop time, in milliseconds, at which the writes so far would end at the lasting rate.
+    std::uint64_t paced_until = 0;
     bool has_complained = false;
     bool is_full = false;
   };
 
   // Stops reporting earlier write failures as a current problem.
   void ForgetComplaints();
-  // Sends the shard's next batch, unless one is under way.
+  // Sends the shard's next batch, unless one is under way or it has to wait for its turn.
   void Flush(std::size_t shard);
   // Sends Shard::sent as a patch or, if `creates` is true, as a new Secret.
   void Send(std::size_t shard, bool creates);
@@ -103,6 +114,8 @@ class JournalWriter {
   std::array<Shard, kJournalShards> shards_;
   // Calls ForgetComplaints a minute after the last failure.
   net::Timer recovery_;
+  // Calls Flush for each shard while a batch waits for its turn.
+  net::Timer pace_;
 };
 
 }  // namespace portcullis::background

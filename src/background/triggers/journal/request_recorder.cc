@@ -79,8 +79,11 @@ void RequestRecorder::Record(JournalEntry entry, bool may_hold,
     if (may_hold) Lose(entry.summary, "the request is too large for the journal");
     return done(false);
   }
+  // If more than a whole Secret is unsent, the entry would not be written before its timeout.
+  const bool is_congested = journal_.UnsentBytes(entry.shard) / 4 * 3 > kJournalShardBytes;
   // The entry must not overtake an earlier request for the same object that waits in memory.
-  if (may_hold && !backlogs_[entry.shard].entries.empty()) return done(Hold(std::move(entry)));
+  if (is_congested || (may_hold && !backlogs_[entry.shard].entries.empty()))
+    return done(may_hold && Hold(std::move(entry)));
   journal_.Set(entry.shard, entry.key, entry.packed, [this, entry, may_hold, done](bool is_stored) {
     done(is_stored || (may_hold && Hold(entry)));
   });

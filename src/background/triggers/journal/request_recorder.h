@@ -34,6 +34,8 @@ class RequestRecorder {
   void RecordOptional(JournalEntry entry, const std::function<void(bool is_kept)>& done);
   // Returns how many entries wait in memory.
   std::size_t held() const;
+  // Returns true if no entry waits in memory or is being written.
+  bool IsIdle() const { return held() == 0 && !journal_.IsWriting(); }
   // Drops the entries that wait in memory, and logs and counts them as lost. Call it at shutdown.
   void Abandon();
   // Logs and counts a request that is admitted but starts no rule, which raises an alert.

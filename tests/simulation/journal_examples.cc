@@ -1,0 +1,146 @@
+// Bursts of recorded requests while the Secrets of the journal are large. etcd keeps each version
+// of a Secret for minutes, so the replicas must limit how many bytes they store.
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+
+#include "example.h"
+#include "go/encoding.h"
+#include "model.h"
+
+namespace portcullis::simulation {
+namespace {
+
+constexpr std::size_t kFillerBytes = std::size_t{500} << 10;
+// The limits of one writer for one Secret, as the manual states them.
+constexpr std::size_t kBytesAtOnce = std::size_t{16} << 20;
+constexpr std::size_t kBytesPerSecond = std::size_t{128} << 10;
+
+// A cluster whose rule reads the user who creates a Namespace. The Secrets for new requests
+// (4 and 5) and for known requesters (1 to 3) are half full.
+class LargeJournal : public Cluster {
+ public:
+  LargeJournal() : Cluster(1, {}, QuietLog()) {
+    Create(R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy","metadata":{"name":"note"},
+        "spec":{"background":false,"rules":[{"name":"note",
+        "match":{"any":[{"resources":{"kinds":["Namespace"]}}]},
+        "generate":{"synchronize":true,"apiVersion":"v1","kind":"ConfigMap","name":"requester",
+        "namespace":"{{request.object.metadata.name}}",
+        "data":{"data":{"user":"{{request.userInfo.username}}"}}}}]}})");
+    StartReplicas();
+    RunFor(kUntilListed);
+    const std::string filler = go::Base64Encode(std::string(kFillerBytes, 'x'));
+    for (int shard = 1; shard <= 5; ++shard) {
+      const std::string secret = Fill(R"({"kind":"Secret","data":{"filler":"%2"},
+          "metadata":{"name":"portcullis-journal-%1","namespace":"portcullis"}})",
+                                      {std::to_string(shard), filler});
+      Expect(Patch(KeyOfShard(shard), secret).ok() || Create(secret).ok());
+    }
+    RunFor(kUntilListed);
+  }
+
+  // Creates Namespaces one after the other, and returns the time that the slowest one took.
+  std::uint64_t AddNamespaces(int count) {
+    std::uint64_t slowest = 0;
+    int admitted = 0;
+    for (int done = 0; done < count; ++done) {
+      const std::uint64_t begin = now();
+      if (Create(NextNamespace("")).ok()) ++admitted;
+      slowest = std::max(slowest, now() - begin);
+    }
+    Expect(admitted == count);
+    return slowest;
+  }
+  std::string NextNamespace(const std::string& note) {
+    return Fill(R"({"kind":"Namespace","metadata":{"name":"shop-%1","annotations":{"note":"%2"}}})",
+                {std::to_string(namespaces_++), note});
+  }
+
+  // Returns the bytes of all versions of the Secret that the replicas have stored.
+  std::size_t StoredBytes(int shard) {
+    const auto is_stored = [&](const Write& write) {
+      return write.request.replica >= 0 && write.Key() == KeyOfShard(shard);
+    };
+    return kFillerBytes *
+           static_cast<std::size_t>(std::ranges::count_if(server().log(), is_stored));
+  }
+  bool HasWaitingRequests() {
+    const auto entries = [this](int shard) {
+      return doc::MapAt(server().Find(KeyOfShard(shard)), "data").size();
+    };
+    return entries(4) + entries(5) > 2;
+  }
+  bool HasAllObjects() {
+    for (int number = 0; number < namespaces_; ++number) {
+      const Value note =
+          server().Find(Fill("configmaps/shop-%1/requester", {std::to_string(number)}));
+      if (doc::MapAt(note, "data").StringAt("user") != "ann") return false;
+    }
+    return true;
+  }
+
+ private:
+  static std::string KeyOfShard(int shard) {
+    return "secrets/portcullis/portcullis-journal-" + std::to_string(shard);
+  }
+
+  int namespaces_ = 0;
+};
+
+void ALongBurstStoresABoundedNumberOfBytes() {
+  LargeJournal cluster;
+  const std::uint64_t begin = cluster.now();
+  Expect(cluster.AddNamespaces(20) < 1000);
+  Expect(cluster.AddNamespaces(230) < 5000);
+  cluster.RunFor(kResyncPeriod);
+  Expect(cluster.HasAllObjects());
+  Expect(!cluster.HasWaitingRequests());
+  const std::size_t most =
+      kBytesAtOnce + kFillerBytes + kBytesPerSecond * ((cluster.now() - begin) / 1000 + 1);
+  for (const int shard : {1, 2, 3}) Expect(cluster.StoredBytes(shard) <= most);
+  // Each replica adds requests, and the leader removes them.
+  for (const int shard : {4, 5})
+    Expect(cluster.StoredBytes(shard) <= (Cluster::kReplicas + 1) * most);
+}
+
+// The next leader would run a request again if it were left in the journal.
+void ALeaderThatStopsWritesWithoutDelay() {
+  LargeJournal cluster;
+  cluster.AddNamespaces(150);
+  cluster.RunFor(1000);
+  Expect(cluster.HasAllObjects());
+  Expect(cluster.HasWaitingRequests());
+  cluster.Stop(cluster.leader(), /*is_graceful=*/true);
+  Expect(!cluster.HasWaitingRequests());
+}
+
+// The requests would otherwise pile up in memory, and each would wait until its timeout.
+void RequestsThatCannotFitAreRejectedAtOnce() {
+  constexpr int kRequests = 60;
+  LargeJournal cluster;
+  cluster.AddNamespaces(150);
+  Dice dice(1);
+  std::string noise(std::size_t{100} << 10, ' ');
+  for (char& byte : noise) byte = static_cast<char>(dice.Below(256));
+  int rejected = 0;
+  for (int number = 0; number < kRequests; ++number) {
+    cluster.Start([&, json = cluster.NextNamespace(go::Base64Encode(noise))] {
+      if (!cluster.server().Handle({"POST", "/api/v1/namespaces", json}).ok()) ++rejected;
+    });
+  }
+  cluster.RunFor(1000);
+  Expect(rejected > kRequests / 3);
+  cluster.RunFor(kResyncPeriod);  // The tasks must end before their variables do.
+}
+
+}  // namespace
+
+void RunJournalExamples() {
+  ALongBurstStoresABoundedNumberOfBytes();
+  ALeaderThatStopsWritesWithoutDelay();
+  RequestsThatCannotFitAreRejectedAtOnce();
+}
+
+}  // namespace portcullis::simulation
