@@ -10,10 +10,19 @@ import pathlib
 from collections.abc import Iterator
 from typing import Any
 
-from .harness import SceneError, server, wait
+from .harness import SceneError, require, server, wait
 from .mock_storage import Entry, Request
 from .objects import Json, encode, stamp, uid_of_copies
 from .proxy import Proxy
+
+
+def etcd_peak_mib() -> int:
+    """Return the size of etcd's file, which never shrinks. End the scene if etcd has reached its quota."""
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", server.PORTS.etcd, timeout=120)) as etcd:
+        etcd.request("POST", "/v3/maintenance/status", "{}")
+        status = json.load(etcd.getresponse())
+    require(not status.get("errors"), f"etcd: {status.get('errors')}")
+    return int(status["dbSize"]) >> 20
 
 
 def etcd_prefix(api_version: str, resource: str) -> str:

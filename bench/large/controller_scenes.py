@@ -5,6 +5,7 @@ import time
 
 from . import objects, policies
 from .admission_scenes import edit_message
+from .cluster import etcd_peak_mib
 from .fill import delete_with_report, fill_policies, fill_rbac, fill_reported_workloads, fill_workloads, report_path
 from .harness import require, server, stage, wait
 from .objects import Json, encode, numbered
@@ -184,9 +185,15 @@ def journal(site: Site, teams: int) -> None:
 
     def create(numbers: range) -> int:
         api, prototype = server.Api(), objects.namespace("new-" + objects.TEAM)
-        return sum(api.req("POST", "/api/v1/namespaces", numbered(prototype, number))[0] != 201 for number in numbers)
+        refused = 0
+        for number in numbers:
+            if api.req("POST", "/api/v1/namespaces", numbered(prototype, number))[0] != 201:
+                refused += 1
+                etcd_peak_mib()  # ends the scene if a full etcd is the reason
+        return refused
 
     def print_state() -> None:
+        print(f"  etcd: {etcd_peak_mib()} MiB")
         for name in ("journal_usage_ratio", "dropped_total", "backlog"):
             print(f"  {name}: {max(site.replicas[0].metric('controller_' + name), default=0):g}", flush=True)
 
@@ -194,8 +201,11 @@ def journal(site: Site, teams: int) -> None:
     site.create(policies.note_requester())
     site.restart()
     with site.measure("create the Namespaces") as cost, concurrent.futures.ThreadPoolExecutor(clients) as pool:
+        begin = time.monotonic()
         cost.refused = sum(pool.map(create, (range(first, teams, clients) for first in range(clients))))
-        cost.note = f"{cost.refused} refused"
+        cost.note = f"{cost.refused} refused in {time.monotonic() - begin:.0f} s"
+    made = len(site.call("GET", "/api/v1/configmaps?fieldSelector=metadata.name%3Drequester")["items"])
+    require(made == teams - cost.refused, f"{teams - cost.refused} Namespaces got {made} objects")
     print_state()
     site.restart("restart")
     print_state()
