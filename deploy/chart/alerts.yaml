@@ -88,13 +88,13 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: A KMS refuses a key, or cannot be reached. In an outage, the last key is used for only an hour. See /readyz?verbose.
+          summary: The public key of an image policy cannot be fetched from its KMS. If the KMS is down, the cached key works for at most an hour. See /readyz?verbose.
       - alert: PortcullisUnreadableResources
         expr: max(portcullis_unreadable_resources) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: A policy reads a resource that RBAC or --look-up does not allow, or the webhook may not read a trigger that triggerReads should list. See /readyz?verbose.
+          summary: Portcullis is not allowed to read a resource that a policy needs. /readyz?verbose names it. Allow it in RBAC, and in --look-up or the chart value triggerReads.
       - alert: PortcullisUnansweredRequests
         expr: sum by (reason) (rate(portcullis_unanswered_requests_total{reason!="malformed"}[5m])) > 0
         for: 10m

@@ -38,8 +38,8 @@ void AddPolicyResults(Command& command, Parsed& parsed) {
   results.Add("--limit N", &args.limit,
               "maximum number of findings to list, most severe first (0: counts only)");
   results.Add("-q,--quiet", &args.quiet,
-              "print one line per finding, and no summary. It warns only of what was not checked "
-              "or written");
+              "print one line per finding and no summary, and hide all warnings except those "
+              "about skipped work");
   results
       .Add("--severity LEVEL", &args.severity,
            "minimum policy severity to report (a policy without one counts as medium)")
