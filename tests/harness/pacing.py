@@ -3,6 +3,7 @@
 import time
 
 PAUSE = 3  # seconds over which the load is measured
+BUSY = 0.7  # the load at which no further job starts; one working job alone causes 0.5 on two processors
 
 
 def ticks():
@@ -21,10 +22,10 @@ def busy_share():
 
 
 def results(pool, jobs, least, most, load=busy_share):
-    """Yields the result of each job when it ends. `least` run at a time, and up to `most` while the processors are half idle."""
+    """Yields the result of each job when it ends. `least` run at a time, and up to `most` while the processors have time to spare."""
     waiting, running = list(jobs), []
     while waiting or running:
-        if waiting and (len(running) < least or (len(running) < most and load() < 0.5)):
+        if waiting and (len(running) < least or (len(running) < most and load() < BUSY)):
             running.append(pool.submit(waiting.pop(0)))
         else:
             time.sleep(0.05)

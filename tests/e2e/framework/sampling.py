@@ -17,6 +17,11 @@ ROTATING = {
     "deploy",
     "requirements",
     "authorities",
+    "clusters",
+    "chart_operations",
+    # Whole scenarios that compare the simulation with a real API server
+    "api_contract",
+    "simulation_replay",
     # Plans of earlier releases whose scripts differ little from today's. The oldest plan always runs.
     "test_released_plan-44ec7724",
     "test_released_plan-db249e9d",
