@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <utility>
 
 #include "example.h"
 #include "go/encoding.h"
@@ -18,11 +19,11 @@ constexpr std::size_t kFillerBytes = std::size_t{500} << 10;
 constexpr std::size_t kBytesAtOnce = std::size_t{16} << 20;
 constexpr std::size_t kBytesPerSecond = std::size_t{128} << 10;
 
-// A cluster whose rule reads the user who creates a Namespace. The Secrets for new requests
-// (4 and 5) and for known requesters (1 to 3) are half full.
+// A cluster whose rule reads the user who creates a Namespace. The Secrets from 1 to `last_shard`
+// are half full. The first three have known requesters and marks, and the next two new requests.
 class LargeJournal : public Cluster {
  public:
-  LargeJournal() : Cluster(1, {}, QuietLog()) {
+  explicit LargeJournal(int last_shard = 5) : Cluster(1, {}, QuietLog()) {
     Create(R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy","metadata":{"name":"note"},
         "spec":{"background":false,"rules":[{"name":"note",
         "match":{"any":[{"resources":{"kinds":["Namespace"]}}]},
@@ -32,7 +33,7 @@ class LargeJournal : public Cluster {
     StartReplicas();
     RunFor(kUntilListed);
     const std::string filler = go::Base64Encode(std::string(kFillerBytes, 'x'));
-    for (int shard = 1; shard <= 5; ++shard) {
+    for (int shard = 1; shard <= last_shard; ++shard) {
       const std::string secret = Fill(R"({"kind":"Secret","data":{"filler":"%2"},
           "metadata":{"name":"portcullis-journal-%1","namespace":"portcullis"}})",
                                       {std::to_string(shard), filler});
@@ -135,12 +136,41 @@ void RequestsThatCannotFitAreRejectedAtOnce() {
   cluster.RunFor(kResyncPeriod);  // The tasks must end before their variables do.
 }
 
+// A trigger's job is put off while one of its marks is being stored. The heir's mark says that its
+// first clone must be created again if the source returns.
+void ADeletionWaitsForATriggerWhoseMarkIsBeingStored() {
+  constexpr const char* kShared = "configmaps/shared/clone";
+  LargeJournal cluster(/*last_shard=*/3);
+  cluster.Create(R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy","metadata":{"name":"copy"},
+      "spec":{"rules":[{"name":"copy","match":{"any":[{"resources":{"kinds":["Namespace"],
+        "selector":{"matchExpressions":[{"key":"home","operator":"Exists"}]}}}]},
+      "generate":{"synchronize":true,"apiVersion":"v1","kind":"ConfigMap","name":"clone",
+      "namespace":"{{request.object.metadata.labels.home}}",
+      "clone":{"namespace":"shop","name":"{{request.object.metadata.labels.home}}"}}}]}})");
+  for (const auto& [trigger, home] : {std::pair("heir", "own"), std::pair("owner", "shared")}) {
+    cluster.Create(
+        Fill(R"({"kind":"ConfigMap","metadata":{"name":"%1","namespace":"shop"}})", {home}));
+    cluster.RunFor(kUntilListed);
+    cluster.Create(Fill(R"({"kind":"Namespace","metadata":{"name":"%1","labels":{"home":"%2"}}})",
+                        {trigger, home}));
+  }
+  cluster.AddNamespaces(200);
+  const std::string uid(UidOf(cluster.server().Find(kShared)));
+  cluster.Delete("configmaps/shop/own");
+  cluster.RunFor(200);
+  cluster.Patch("namespaces//heir", R"({"metadata":{"labels":{"home":"shared"}}})");
+  cluster.Delete("namespaces//owner");
+  cluster.RunFor(2 * kResyncPeriod);
+  Expect(!uid.empty() && UidOf(cluster.server().Find(kShared)) == uid);
+}
+
 }  // namespace
 
 void RunJournalExamples() {
   ALongBurstStoresABoundedNumberOfBytes();
   ALeaderThatStopsWritesWithoutDelay();
   RequestsThatCannotFitAreRejectedAtOnce();
+  ADeletionWaitsForATriggerWhoseMarkIsBeingStored();
 }
 
 }  // namespace portcullis::simulation

@@ -206,11 +206,19 @@ bool SyncStateStore::HasUnsavedMarks(const std::string& rule) const {
                              [](const auto& item) { return !item.second.unsaved_marks.empty(); });
 }
 
+bool SyncStateStore::IsSavingPart(const Owner& owner, JournalPart part) const {
+  const auto found = pending_.find({owner, part});
+  return found != pending_.end() && found->second.writes != 0;
+}
+
 bool SyncStateStore::IsSavingMarks(const Owner& owner) const {
-  return std::ranges::any_of(states_.Of(owner).unsaved_marks, [&](JournalPart part) {
-    const auto found = pending_.find({owner, part});
-    return found != pending_.end() && found->second.writes != 0;
-  });
+  return std::ranges::any_of(states_.Of(owner).unsaved_marks,
+                             [&](JournalPart part) { return IsSavingPart(owner, part); });
+}
+
+bool SyncStateStore::IsSaving(const Owner& owner) const {
+  return std::ranges::any_of(kAllParts,
+                             [&](JournalPart part) { return IsSavingPart(owner, part); });
 }
 
 bool SyncStateStore::Drain() {

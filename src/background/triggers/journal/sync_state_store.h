@@ -72,6 +72,8 @@ class SyncStateStore {
   bool HasUnsavedMarks(const std::string& rule) const;
   // Returns true while a write of one of the owner's marks is under way.
   bool IsSavingMarks(const Owner& owner) const;
+  // Returns true while a write of any of the owner's entries is under way.
+  bool IsSaving(const Owner& owner) const;
   // Call it repeatedly while the leader shuts down. It retries failed writes at once, up to three
   // times, and returns true when no write is under way.
   bool Drain();
@@ -90,6 +92,7 @@ class SyncStateStore {
     std::vector<std::function<void()>> waiting;
   };
 
+  bool IsSavingPart(const Owner& owner, JournalPart part) const;
   void Save(const Entry& entry);
   void SaveFailed();
   void OnSaved(const Entry& entry, bool is_stored);

@@ -202,10 +202,12 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
         is_used_once && (!parts_.generated.is_synced() || active.followed_since == 0);
     if (awaits_offer || awaits_run || awaits_objects || parts_.store.IsSavingMarks(owner)) {
       run->has_postponed = run->has_postponed || !awaits_run;
-      // Clearing `serial` stops deletions from waiting for this postponed item. They must not wait
-      // for a full journal, or for an item that is stuck behind one that has already had its first
-      // run. That earlier item may itself be a waiting deletion.
-      if (!awaits_run || work.running.back().serial == 0) item.serial = 0;
+      // Clearing `serial` stops deletions from waiting for this postponed item. They wait for a
+      // write that is under way, but not for a journal that keeps failing. Nor do they wait for an
+      // item that is stuck behind one that has already had its first run, because that earlier item
+      // may itself be a waiting deletion.
+      if (awaits_run ? work.running.back().serial == 0 : !parts_.store.IsSaving(owner))
+        item.serial = 0;
       work.waiting.push_back(std::move(item));
       continue;
     }
