@@ -13,7 +13,7 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: The emergency stop is on, so no policy is enforced.
+          summary: The emergency stop (portcullis/webhooks=off on the Lease) is on, so the webhook enforces no policy.
       - alert: PortcullisRegistrationFailing
         expr: max(portcullis_registration_problems) > 0
         for: 5m
@@ -61,7 +61,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: No request can reach a policy, or its rules for one resource. See its condition Reachable or /readyz?verbose.
+          summary: A policy, or a part of it, can never receive a request. See its status condition Reachable or /readyz?verbose.
       # increase() misses what a series has counted before its first scrape, so a new series counts in full.
       - alert: PortcullisPolicyErrors
         expr: >-
@@ -171,7 +171,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: Waiting or failed triggers fill more than half of a journal Secret. Resume the controllers, or see portcullis triggers list.
+          summary: Waiting or failed triggers fill more than half of a Secret that stores them. Resume the controllers, or see portcullis triggers list.
       - alert: PortcullisTriggersFailing
         expr: max by (kind, policy) (portcullis_controller_backlog{state="failed"}) > 0
         for: 10m
@@ -209,7 +209,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: Objects that {{ $labels.kind }} {{ $labels.policy }} generated no longer follow any rule. portcullis triggers list shows why, and what to do.
+          summary: Objects that {{ $labels.kind }} {{ $labels.policy }} generated still exist, but no rule manages them. portcullis triggers list shows why, and what to do.
       - alert: PortcullisRunawayWrites
         expr: sum by (kind, policy) (rate(portcullis_controller_policy_writes_total[5m])) > 0.25
         for: 1h

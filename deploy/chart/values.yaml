@@ -34,7 +34,7 @@ triggerReads: []
 native: false
 # Namespaces whose PolicyExceptions apply; ["*"] for all.
 exceptionNamespaces: []
-# Let a PolicyException outside exceptionNamespaces exempt objects in its own namespace, if the policy allows that.
+# Let a PolicyException outside exceptionNamespaces exempt objects in its own namespace from policies annotated with portcullis/self-service-exceptions.
 selfServiceExceptions: false
 # Take over a Kyverno installation: read the ConfigMap kyverno/kyverno, use Kyverno's webhook names, and bind the ClusterRole `view`.
 kyvernoCompat: false
@@ -43,7 +43,7 @@ kyvernoConfig: ""
 # Settings in the format of Kyverno's ConfigMap. If not empty, Portcullis reads them from a ConfigMap of its own, and ignores Kyverno's.
 kyvernoSettings: {}
 # Delete or overwrite a generated object only if Kyverno would, and otherwise hold it for you to decide (docs/holds.md). If null, it follows kyvernoCompat.
-# The last step of a migration sets it to false, which releases no held object and changes no exemption, permission or webhook name.
+# The last step of a migration sets it to false. Objects that are already held stay held.
 predictKyverno: null
 # Log and count what would be denied or changed, but admit every request unchanged. No controller may be enabled.
 observe: false
@@ -69,7 +69,7 @@ allowHTTP: []
 # Let namespaced policies call the hosts in allowHTTP.
 allowHTTPInNamespacedPolicies: false
 
-# With the generate controller, only the controllers and users who may edit a policy can set its generate.kyverno.io labels on objects.
+# Let a user set generate.kyverno.io labels on an object only if the user may edit the policy that they name. Needs controllers.generate.
 protectGenerationLabels: true
 
 # Each controller is off, and has no RBAC, unless it is enabled here. `rules` are RBAC rules for the resources that your policies touch.
@@ -81,7 +81,7 @@ controllers:
   mutateExisting: {enabled: false, rules: []} # mutate existing objects. Verbs: get, list, watch, update, patch
   cleanup: {enabled: false, rules: []} # run cleanup and deleting policies. Verbs: list, delete
   ttl: {enabled: false, rules: []} # delete objects by the label cleanup.kyverno.io/ttl. Verbs: list, watch, delete
-  nativePolicies: {enabled: false} # generate native policies from Kyverno policies
+  nativePolicies: {enabled: false} # generate Kubernetes' own admission policies from Kyverno policies
   # How long generated objects stay after their clone source, rule or policy disappears. If empty, 10m.
   deletionGracePeriod: ""
   # Kyverno's namespace. The UpdateRequests that it has left pending there are run and deleted.
@@ -145,7 +145,7 @@ affinity: {} # the Pods' affinity
 topologySpreadConstraints: [] # if empty, replicas prefer different nodes and zones
 priorityClassName: system-cluster-critical # the Pods' priority class
 resourceQuota:
-  # Create a ResourceQuota for priorityClassName, if that is a system class. It limits nothing. Without one, GKE creates no Pods.
+  # If priorityClassName is a system class, create the ResourceQuota that GKE requires for such Pods. It limits nothing.
   enabled: true
 flowSchema:
   # Create a FlowSchema and a priority level, which reserve API server capacity for the webhook's lookups during a burst of requests.

@@ -46,10 +46,9 @@ void PolicyMetrics::AddTo(telemetry::MetricsText& out) const {
       &Totals::writes);
   add("portcullis_controller_policy_errors_total",
       "Failures of a policy's background work, by kind, namespace and policy.", &Totals::errors);
-  out.Begin(
-      "portcullis_controller_backlog", "gauge",
-      "Entries of `portcullis triggers list`, by kind, namespace, policy and state: pending or "
-      "failed triggers, and generated objects that are unclaimed, held or awaiting deletion.");
+  out.Begin("portcullis_controller_backlog", "gauge",
+            "Unfinished work of generate and mutate-existing rules, by kind, namespace, policy and "
+            "state. `portcullis triggers list` shows each entry and its reason.");
   for (const auto& [key, counts] : backlog_) {
     for (std::size_t i = 0; i < counts.size(); ++i) {
       out.Sample({{"kind", key.kind},

@@ -408,15 +408,14 @@ void Runtime::AddMetrics(telemetry::MetricsText& out) const {
       "Work dropped after retries, or because a queue was full, by controller.",
       &Counters::dropped);
   out.Begin("portcullis_dropped_reviews_total", "counter",
-            "Allowed requests that were discarded as triggers of generate and mutate-existing "
-            "rules, by reason: excluded_namespace, contradictory, outdated or unread.");
+            "Admitted requests for which generate and mutate-existing rules were not run, by "
+            "reason. docs/reference/controller-reference/triggers.md explains the reasons.");
   for (std::size_t i = 0; i < kDropReasonNames.size(); ++i)
     out.Sample({{"reason", kDropReasonNames[i]}}, static_cast<double>(dropped_reviews_[i].load()));
   out.Single("portcullis_controller_leader", "gauge", "Whether this replica runs the controllers.",
              env_.leads() ? 1 : 0);
   out.Single("portcullis_controller_heartbeats_total", "counter",
-             "Updates of portcullis_controller_queued. There are four a second, unless the "
-             "controllers are stuck.",
+             "Rises four times a second, unless the controllers are stuck.",
              static_cast<double>(heartbeats_.load()));
   out.Single("portcullis_controller_paused", "gauge", "1 if the controllers are paused.",
              env_.shows_pause ? 1 : 0);
@@ -433,8 +432,8 @@ void Runtime::AddMetrics(telemetry::MetricsText& out) const {
              "Resources that cannot be scanned, and reports that cannot be read or written.",
              static_cast<double>(env_.scan_problems.load()));
   out.Single("portcullis_controller_polled_resources", "gauge",
-             "Resources that are listed periodically because the limit of watches is reached. Each "
-             "counts once for each use, such as reports or TTL.",
+             "Resources that are polled because the limit of watches is reached. One that both "
+             "reports and TTL need counts twice.",
              static_cast<double>(env_.polled.load()));
   out.Single("portcullis_controller_problems", "gauge",
              "Watches and calls of the controllers that keep failing.",

@@ -1,20 +1,20 @@
 # The codes of `migrate plan` and `migrate check`, by their usual level. After an edit, run tools/gen_reference.py.
 attention:
   policy-broken: A policy does not load. This blocks the cut-over
-  policy-asleep: Portcullis would apply a classic policy or exception that Kyverno 1.20 ignores. This blocks the cut-over until you delete or accept it
+  policy-asleep: Portcullis would apply a `kyverno.io` policy or exception that Kyverno 1.20 ignores. The cut-over is blocked until you delete it, or accept it as the message describes
   exception-broken: A PolicyException does not load
   exception-expired: The TTL label of a PolicyException has run out, so it will no longer exempt objects from validation or image verification
   result-differs: Kyverno's report and Portcullis give an object different verdicts. `pass`, `skip` and no result count as the same verdict
   little-compared: The comparison with Kyverno's reports covers less than half of the results or of the policies
   difference: A documented difference that changes how the policy treats everyday requests
-  not-idempotent: A mutation changes an object again when it runs twice. The plan tests this on up to five objects from the cluster. Mutate-existing rules, and rules that match no object, are reported if a JSON Patch inserts or removes a list item by position and no condition reads that list
-  mutation-order: The order of two mutations matters, because one reads a field that the other sets. If two classic policies set the same field, this is only a note
-  account-named: A policy, an exception or Kyverno's ConfigMap names a service account or role of Kyverno. Name that of Portcullis as well
-  webhook-parameter: The parameter of a native policy's binding is a webhook configuration of Kyverno, which the cut-over deletes
+  not-idempotent: A mutation changes an object again when it runs twice. The plan tests this on up to five objects from the cluster. If no object matches, it reports JSON Patches that insert or remove a list item by position without checking the list first. Mutate-existing rules are not reported
+  mutation-order: A mutation in a ClusterPolicy or Policy reads a field that another policy sets, so their order matters. Other overlaps, such as two policies that set the same field, are only notes
+  account-named: A policy, an exception or Kyverno's ConfigMap names a service account or role of Kyverno. Add the matching account or role of Portcullis
+  webhook-parameter: A binding's `paramRef` names one of Kyverno's webhook configurations, which the cut-over deletes. Change or delete the binding first, or its admission policy will fail or skip every matching request
   lookup-refused: A policy looks up a resource that neither engine is allowed to read, or that the cluster lacks
   lookup-limited: A policy looks up a resource that Kyverno may read only in some namespaces
   permission-missing: A policy needs a permission that neither engine has
-  trigger-unread: A rule reads the requesting user, but the planned `triggerReads` omits the resource that the rule matches, such as Secrets. The webhook then cannot detect forged requests, so any client that reaches it can impersonate a user
+  trigger-unread: A rule reads the requesting user, and matches a resource, such as Secrets, that the chart value `triggerReads` omits. The webhook cannot read those objects to detect forged requests, so any client that reaches it can impersonate a user
   service-call: A policy calls a service. Check that the service accepts calls without a service account token, because Portcullis sends none
   service-unknown: A policy calls a service whose host depends on the request. Add the hosts to `allowHTTP`
   key-unusable: A policy verifies signatures with a public key that Portcullis cannot load, such as one given as a file path. If the key is in a KMS, this blocks the cut-over
@@ -46,9 +46,9 @@ note:
   lookup: The planned values let policies read this resource
   lookup-unknown: The resource that a policy reads depends on the request, so the values allow everything that Kyverno may read
   trigger-read: A rule reads the requesting user, so the plan adds the matched resource to `triggerReads`
-  requester: A rule reads the requesting user in a way that `kubectl apply` would warn about
+  requester: A rule reads the requesting user, and that carries a risk. For example, a client could forge the sender of an update
   binding-copied: A role is bound to Kyverno's service accounts, so the plan binds it to those of Portcullis too
-  role-copied: These roles take effect only through Kyverno's installation, so the plan copies their rules into `controllers.yaml`
+  role-copied: These roles stop applying once Kyverno is uninstalled, so the plan copies their rules into its values file `controllers.yaml`
   permission-added: The plan gives Portcullis a permission that Kyverno lacks. A permission for Secrets needs attention
   monitoring-copied: Monitors, rules and dashboards that have a counterpart in `values.yaml`
   chart-unchecked: Helm cannot render the chart, or a policy cannot be evaluated for its objects
@@ -59,9 +59,9 @@ note:
   held: Kyverno has left these objects out of date, and Portcullis will not change them until you decide
   edits-undone: Portcullis will undo edits of a rule's generated objects, although Kyverno keeps some such edits
   deletion-due: Objects that a cleanup policy or a TTL label will delete
-  exception-ignored: Exceptions in namespaces from which neither engine applies them. For `migrate check`, those outside `--exception-namespace`
+  exception-ignored: Both engines ignore these exceptions because of their namespace. `migrate check` reports those outside `--exception-namespace`
   controller-off: Kyverno does not run a policy's controller, so Portcullis will not either
-  images: Image policies also verify image volumes, and unchanged images on most updates
+  images: Unlike Kyverno, Portcullis verifies image volumes. On most updates, it also verifies unchanged images
   workloads: These policies for Pods skip some requests for Pod controllers, such as scaling down a Deployment
   memory: The memory limit that Portcullis needs for a cluster of this size
   egress: Policies contact registries or services, so the chart's NetworkPolicy allows all outgoing connections

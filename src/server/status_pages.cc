@@ -190,14 +190,15 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
                "Errors reconciling the webhooks or certificate; see the log.",
                static_cast<double>(registration.troubles.count()));
     out.Single("portcullis_weakened_webhooks", "gauge",
-               "Webhooks that the API server removes or weakens, as by narrowing a selector, when "
-               "Portcullis writes them.",
+               "Webhooks that the API server dropped or weakened when Portcullis registered them, "
+               "for example by narrowing a selector.",
                static_cast<double>(registration.weakened.count()));
     out.Single("portcullis_webhook_unreachable", "gauge",
                "1 on the leader while its probe shows that the API server reaches no replica.",
                static_cast<double>(registration.not_called.count()));
     out.Begin("portcullis_contested_objects", "gauge",
-              "Objects in which another writer keeps undoing what this replica writes, by type.");
+              "Objects whose updates another client keeps undoing, by type: status, report, "
+              "generated or webhooks.");
     for (std::size_t i = 0; i < controllers::kWriteTypeNames.size(); ++i) {
       out.Sample({{"type", controllers::kWriteTypeNames[i]}},
                  static_cast<double>(

@@ -12,8 +12,10 @@ void AddCelFlags(Command& command, Parsed& parsed) {
   const FlagGroup flags = command.Group();
   flags.Add("expression", &cel.expression, "the expression").Required();
   flags.Add("--env NAME", &cel.environment,
-            "CEL environment: cel, k8s, k8s-admission, k8s-map, k8s-new-1.NN, kyverno-vpol, -mpol, "
-            "-gpol and others (default: k8s, or else the first in which the expression compiles)");
+            "which functions and variables exist: k8s (Kubernetes' libraries), k8s-admission "
+            "(ValidatingAdmissionPolicy), k8s-map (MutatingAdmissionPolicy) or kyverno-vpol "
+            "(ValidatingPolicy). An unknown name lists the others. Without this flag or "
+            "--kubernetes-version, Portcullis picks one in which the expression compiles");
   flags.Add("--container NAME", &cel.container,
             "CEL container: the prefix for resolving unqualified names");
   flags.Add("--no-macros", &cel.no_macros, "parse without macros");

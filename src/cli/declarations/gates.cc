@@ -38,8 +38,8 @@ void AddPolicyResults(Command& command, Parsed& parsed) {
   results.Add("--limit N", &args.limit,
               "maximum number of findings to list, most severe first (0: counts only)");
   results.Add("-q,--quiet", &args.quiet,
-              "print one line per finding and no summary, and hide all warnings except those "
-              "about skipped work");
+              "print one line per finding and no summary, and warn only of unchecked inputs and "
+              "unwritten outputs");
   results
       .Add("--severity LEVEL", &args.severity,
            "minimum policy severity to report (a policy without one counts as medium)")
@@ -160,7 +160,9 @@ void AddRepository(Command& command, Parsed& parsed, ConfigUse use) {
   const std::vector<std::string> classes(project::kGapNames.begin(), project::kGapNames.end());
   const FlagGroup failure = command.Group(kFailureGroup);
   failure
-      .Add("--fail-on CLASS...", &args.apply.fail_on, "exit 3 on these classes of unchecked input")
+      .Add("--fail-on CLASS...", &args.apply.fail_on,
+           "exit 3 if an input went unchecked for one of these reasons, which "
+           "docs/reference/finding-codes.md explains")
       .OneOf(classes)
       .Key("failOn", ConfigType::kTexts, "Classes of unchecked input that exit 3.");
   failure
@@ -223,8 +225,9 @@ void DeclareApply(Command& program, Parsed& parsed) {
       .Needs("--fix");
   mutations
       .Add("--post-renderer", &args.apply.post_renderer,
-           "print all manifests with mutations applied, or nothing if a policy denies one; reads "
-           "standard input unless -r is given")
+           "print all manifests with mutations applied, as a Helm post-renderer. If a policy "
+           "denies one, print "
+           "nothing. Reads standard input unless -r is given")
       .Excludes({"--fix", "--generate-exceptions"});
   AddObjectOutputs(mutations, args);
   AddClusterFlag(command, args);
@@ -342,7 +345,7 @@ void DeclareScan(Command& program, Parsed& parsed) {
   cluster.Add("--shard I/N", set_shard, "evaluate part I of N; I starts at 0");
   cluster
       .Add("--shard-by object|namespace", &args.scan.shard_by,
-           "by object, shards are of equal size; by namespace, each shard downloads only its own "
+           "`object` gives shards of equal size; `namespace` lets each shard download only its own "
            "namespaces")
       .Needs("--shard");
   cluster.Add("--kyverno-compat", &args.kyverno_compat,

@@ -114,8 +114,9 @@ void DeclareMigrateStatus(Command& migrate, Parsed& parsed) {
   AddMigratedCluster(flags, args);
   flags
       .Add("--before STEP", &args.migrate.step,
-           "check this step instead of the next one; enforce, stop-kyverno and start-controllers "
-           "are the parts of cut-over.sh")
+           "check whether this migration step is safe, instead of the next one. "
+           "docs/migrating-from-kyverno.md describes the steps; cut-over.sh performs enforce, "
+           "stop-kyverno and start-controllers")
       .OneOf({"observe", "enforce", "stop-kyverno", "start-controllers", "uninstall", "roll-back",
               "start-kyverno-controllers", "remove-from-git", "finish", "stop-predicting"});
   flags
@@ -127,8 +128,8 @@ void DeclareMigrateStatus(Command& migrate, Parsed& parsed) {
             "directory that `migrate plan -o` wrote: also check its files, and the objects that "
             "must survive Kyverno's removal");
   flags.Add("--unlabeled-sources", &args.migrate.lists_sources,
-            "only list the clone sources that lack Kyverno's label; after a rollback, Kyverno "
-            "would miss their changes");
+            "only list the objects that generate rules clone and that lack Kyverno's label. After "
+            "a rollback, Kyverno would miss changes to them");
   flags.Add("--wait DURATION", &args.migrate.wait, "how long to wait until the step is safe");
   AddOutput(command, parsed);
 }
@@ -164,9 +165,10 @@ void DeclareConvert(Command& program, Parsed& parsed) {
   const FlagGroup flags = command.Group();
   flags.Add("policies", &args.policies,
             "files, directories, globs or -, with exceptions and tests");
-  flags.Add("--to kyverno|native", &convert.target,
-            "kyverno gives ValidatingPolicy and its relatives; native gives Kubernetes' own "
-            "admission policies. For policies.kyverno.io policies, use `autogen --target native`");
+  flags.Add(
+      "--to kyverno|native", &convert.target,
+      "`kyverno` writes Kyverno's CEL kinds, such as ValidatingPolicy; `native` writes Kubernetes' "
+      "own admission policies. If your input is already a CEL kind, use `autogen --target native`");
   flags.Add("-o,--output DIR", &convert.directory, "write to this directory, with the tests");
   flags.Add("--force", &convert.replaces, "replace files in that directory").Needs("--output");
   flags.Add("--deny-existing-violations", &convert.denies_existing_violations,
@@ -178,7 +180,8 @@ void DeclareConvert(Command& program, Parsed& parsed) {
             "also convert conditions on attestations; the new policy checks only one attestation "
             "of each type");
   flags.Add("--literal-values", &convert.takes_values_literally,
-            "treat * and ? in an object's values as plain characters in AnyIn and its relatives");
+            "when converting operators such as AnyIn, treat * and ? in the checked object as plain "
+            "characters, not wildcards");
   flags.Add("-v,--verbose", &args.verbose, "show the notes in full");
   flags.Add("--drafts", &convert.shows_drafts,
             "print rejected translations as comments, for you to correct");
@@ -186,8 +189,8 @@ void DeclareConvert(Command& program, Parsed& parsed) {
             "with --to native: additional namespaces that the new policies skip");
   AddExceptionTrust(
       flags, args,
-      ". Only their exceptions are built into native policies (default: every "
-      "exception in your files; with --cluster, those that its Kyverno or Portcullis applies)");
+      ". --to native builds these exceptions into the new policies (default: every exception in "
+      "your files; with --cluster, those that the installed Kyverno or Portcullis applies)");
   flags.Add("--crd PATH...", &args.crds, "CustomResourceDefinitions");
   flags.Add("--seed N", &args.diff.seed,
             "random seed for the objects on which old and new policies are compared");

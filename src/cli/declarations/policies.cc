@@ -104,8 +104,8 @@ void DeclareTest(Command& program, Parsed& parsed) {
   results.Add("--coverage", &args.test.coverage,
               "list the validations that never fail in your tests");
   results.Add("--gaps", &args.test.gaps,
-              "move each violation in your tests elsewhere, such as into an init container, and "
-              "report it if the policy then admits it");
+              "find places that a policy forgets, such as init containers, by moving your tests' "
+              "violations there");
   results.Add("--fail-only", &args.test.fail_only, "show only failures");
   AddShowSecrets(results, args);
   results.Add("-v,--verbose", &args.verbose, "list everything that is otherwise summarized");
@@ -210,8 +210,9 @@ void DeclareAutogen(Command& program, Parsed& parsed) {
   const FlagGroup flags = command.Group();
   flags.Add("policies", &args.policies, kPathsHelp).Required();
   flags.Add("--target controllers|native", &args.autogen.target,
-            "native prints policies.kyverno.io policies as Kubernetes' own admission policies; for "
-            "a ClusterPolicy or Policy, use `convert --to native`");
+            "`controllers` prints the rules for Pod controllers. `native` prints "
+            "policies.kyverno.io policies as Kubernetes' own admission policies; for a "
+            "ClusterPolicy or Policy, use `convert --to native`");
   AddExceptionTrust(flags, args);
   AddKubernetesVersion(command, args);
   AddOutput(command, parsed);

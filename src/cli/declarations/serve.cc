@@ -21,9 +21,9 @@ void AddServeSources(Command& command, Args& args) {
             "configmaps,apps/deployments,secrets@NAMESPACE (default: none)");
   flags.Add("--cached-look-ups", &serve.cached_look_ups,
             "answer lookups from watches: no API call, but they may miss recent writes");
-  flags.Add(
-      "--native skip|evaluate", &serve.native,
-      "whether to evaluate the cluster's native policies, which the API server enforces itself");
+  flags.Add("--native skip|evaluate", &serve.native,
+            "whether to evaluate the cluster's ValidatingAdmissionPolicies and "
+            "MutatingAdmissionPolicies, which the API server enforces itself");
   flags.Add("--exception-namespace,--exceptionNamespace NAMESPACE...", &args.exception_namespaces,
             "namespaces whose PolicyExceptions apply, or * for all (default: none)");
   AddSelfService(flags, args);
@@ -37,11 +37,11 @@ void AddServeSources(Command& command, Args& args) {
 
 void AddServeRegistration(FlagGroup flags, Args& args) {
   flags.Add("--register NAMESPACE/NAME[:PORT]", &args.serve.service,
-            "this server's Service: manage its certificate, its webhook configurations and policy "
-            "status");
+            "let the server manage its certificate, its webhook configurations and the status of "
+            "policies. The value names the server's Service");
   flags.Add("--webhook-owner NAME", &args.serve.webhook_owner,
-            "with --register: the ClusterRole and the ClusterRoleBinding of this name own the "
-            "webhook configurations, which Kubernetes deletes once both are gone");
+            "with --register: the name of a ClusterRole and a ClusterRoleBinding. Once both are "
+            "deleted, Kubernetes deletes the webhook configurations too");
   flags.Add("--certificate-life DURATION", &args.serve.certificate_life,
             "lifetime of the managed certificate; it is renewed after two thirds of that time");
   flags.Add("--ca-bundle FILE", &args.ca_bundle,
@@ -59,8 +59,8 @@ void AddServeControllers(Command& command, ServeArgs& serve) {
             "controllers to run: all, or any of reports, events, generate, mutate-existing, "
             "cleanup, ttl, native-policies (default: none)");
   flags.Add("--controllers-role both|webhook|worker", &serve.controllers_role,
-            "with separate Deployments, pass worker to the controllers' Pods and webhook to the "
-            "webhook's Pods");
+            "if the controllers have their own Deployment, pass `worker` there, and `webhook` in "
+            "the webhook's Deployment");
   flags.Add("--pause-controllers", &tuning.paused,
             "the controllers queue their work, but write nothing");
   flags.Add("--resync-interval,--backgroundScanInterval DURATION", &serve.resync_interval,
@@ -72,8 +72,8 @@ void AddServeControllers(Command& command, ServeArgs& serve) {
             "the policy that they name; =false turns this off");
   flags.Add("--controllers-account,--backgroundServiceAccountName USER",
             &tuning.controllers_account,
-            "the user that runs the controllers, whose permissions are checked when a policy is "
-            "written (default: this process)");
+            "the user that the controllers run as. When a policy is applied, the webhook checks "
+            "this user's permissions (default: the server's own user)");
   flags.Add("--cleanup-account USER", &tuning.cleanup_account,
             "cleanup and ttl delete only what RBAC allows this user to delete");
 
@@ -101,12 +101,14 @@ void AddServeControllers(Command& command, ServeArgs& serve) {
 void AddServeMigration(FlagGroup flags, Args& args) {
   ServeArgs& serve = args.serve;
   flags.Add("--kyverno-compat", &args.kyverno_compat,
-            "act as Kyverno does: follow its ConfigMap, use its webhook names, and delete and "
-            "overwrite generated objects where it would");
+            "act as Kyverno does: follow its ConfigMap, use its webhook names, and delete or "
+            "overwrite generated objects only if Kyverno would");
   flags
       .Add("--predict-kyverno true|false", &serve.predicts_kyverno,
-           "delete or overwrite a generated object only if Kyverno would, and otherwise hold it "
-           "for you to decide. Setting false does not release held objects (default: true)")
+           "delete or overwrite a generated object only if Kyverno would, and otherwise leave it "
+           "for you to decide (docs/holds.md). After you set false, those objects still wait for "
+           "your decision "
+           "(default: true)")
       .Needs("--kyverno-compat");
   flags.Add("--kyverno-config NAMESPACE/NAME", &args.kyverno_config, "Kyverno's ConfigMap")
       .Needs("--kyverno-compat");
@@ -181,7 +183,8 @@ void AddServeLimits(FlagGroup flags, ServeArgs& serve) {
   flags.Add("--max-body SIZE", &serve.max_body, "largest request");
   flags.Add("--max-connections N", &serve.max_connections, "maximum number of open connections");
   flags.Add("--max-wait DURATION", &serve.max_wait,
-            "shed load when requests queue for longer than this and the queue still grows");
+            "answer some requests with status 503 if they wait longer than this and the queue "
+            "still grows");
   flags.Add("--client-timeout DURATION", &serve.client_timeout,
             "time that a client has to send a request or to read a response");
   flags.Add("--shutdown-delay DURATION", &serve.shutdown_delay,

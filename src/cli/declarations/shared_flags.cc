@@ -98,8 +98,8 @@ void AddUserInfo(FlagGroup group, Args& args) {
 void AddSelfService(FlagGroup group, Args& args) {
   group
       .Add("--self-service-exceptions", &args.self_service_exceptions,
-           "let a PolicyException outside --exception-namespace exempt its own namespace, if the "
-           "policy allows that")
+           "let a PolicyException outside --exception-namespace exempt objects in its own "
+           "namespace from policies annotated with portcullis/self-service-exceptions")
       .From(Origin::kRevisionInSearch);
 }
 
@@ -129,8 +129,8 @@ void AddNow(FlagGroup group, Args& args, const std::string& purpose) {
 
 void AddShowSecrets(FlagGroup group, Args& args) {
   group.Add("--show-secrets", &args.show_secrets,
-            "show Secret values instead of ***. If the input is a file, mutated and generated "
-            "objects always show them");
+            "show Secret values instead of ***. Even without this flag, mutated and generated "
+            "objects from files are written unmasked");
 }
 
 void AddThreads(FlagGroup group, Args& args) {
@@ -383,8 +383,8 @@ void AddClusterSelection(Command& command, Args& args) {
             "evaluate the cluster's policies in addition to local ones or --pss");
   AddExceptionTrust(
       command.Group(kInputsGroup), args,
-      ". By default, exceptions in files apply, and those in a cluster apply only to that "
-      "cluster's policies. Generated exceptions go into the first namespace listed");
+      ". By default, exceptions in files apply to all policies, and those in a cluster only to its "
+      "policies. --generate-exceptions uses the first namespace listed");
   flags.Add("--page-size,--batch-size N", &args.scan.page_size, "objects per list request")
       .Range(1, 1'000'000)
       .TakeLast();

@@ -36,8 +36,8 @@ void DeclareWebhooksRoute(Command& webhooks, Parsed& parsed) {
            "namespace, name}")
       .Required();
   flags.Add("--answers FILE", &args.webhooks.answers,
-            "file of mock responses by webhook name (default: all allow, and mutating webhooks "
-            "change the object)");
+            "file of mock responses by webhook name (default: every webhook allows the request, "
+            "and mutating ones change the object)");
   flags.Add("--down", &args.webhooks.show_down,
             "show what happens when each webhook is unavailable");
   flags.Add("--namespaces PATH...", &args.namespaces, "Namespace objects, for namespaceSelectors");

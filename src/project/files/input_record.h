@@ -55,26 +55,26 @@ enum class Gap : std::uint8_t {
   kEncrypted,
   // The value of a Flux variable is unknown.
   kVariable,
-  // A kustomization was not built. This class also covers an object that is invalid as written,
-  // but that an unapplied patch or values file might repair.
+  // A kustomization was not built. Or an object is invalid, but a patch or values file that was not
+  // applied might repair it.
   kKustomization,
   // A template or Helmfile was not rendered.
   kTemplate,
   // A remote chart, or a chart's dependency, was not downloaded.
   kRemoteChart,
-  // A release, such as a HelmRelease, was not fully checked, and no other class applies. This class
-  // also covers four other cases. (1) A policy needs an object in an API version that only a
-  // conversion webhook can produce. (2) A chart asks for an API that no known CRD serves. (3) A
-  // policy checks Pods, but cannot see those of a custom resource. (4) An input is an empty git
+  // One of five cases. (1) A Flux or Argo CD release, such as a HelmRelease, was not fully checked,
+  // and no other class applies. (2) A policy needs an object in an API version that only a
+  // conversion webhook can produce. (3) A chart asks for an API that no known CRD serves. (4) A
+  // policy checks Pods, but cannot see those of a custom resource. (5) An input is an empty git
   // submodule or a Git LFS pointer.
   kRelease,
   // A Kustomize base was checked only as changed by an overlay, because no Flux or Argo CD release
   // deploys the base itself.
   kBase,
   // A chart might be installed with values that were not checked, from an unused values file or
-  // another tool. If no Flux or Argo CD release installs the chart, this class also covers missing
-  // required values, and whole objects that a value such as `enabled: false` turns off. Single
-  // fields that are turned off go unnoticed.
+  // another tool. If no Flux or Argo CD release installs the chart, this class is also reported
+  // when a required value is missing, or when a value such as `enabled: false` turns off a whole
+  // object.
   kChartValues,
   // A release deploys a git revision other than the one that is checked out.
   kRevision,
