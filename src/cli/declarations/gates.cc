@@ -226,8 +226,7 @@ void DeclareApply(Command& program, Parsed& parsed) {
   mutations
       .Add("--post-renderer", &args.apply.post_renderer,
            "print all manifests with mutations applied, as a Helm post-renderer. If a policy "
-           "denies one, print "
-           "nothing. Reads standard input unless -r is given")
+           "denies one, print nothing. Reads standard input unless -r is given")
       .Excludes({"--fix", "--generate-exceptions"});
   AddObjectOutputs(mutations, args);
   AddClusterFlag(command, args);

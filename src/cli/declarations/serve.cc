@@ -107,8 +107,7 @@ void AddServeMigration(FlagGroup flags, Args& args) {
       .Add("--predict-kyverno true|false", &serve.predicts_kyverno,
            "delete or overwrite a generated object only if Kyverno would, and otherwise leave it "
            "for you to decide (docs/holds.md). After you set false, those objects still wait for "
-           "your decision "
-           "(default: true)")
+           "your decision (default: true)")
       .Needs("--kyverno-compat");
   flags.Add("--kyverno-config NAMESPACE/NAME", &args.kyverno_config, "Kyverno's ConfigMap")
       .Needs("--kyverno-compat");
