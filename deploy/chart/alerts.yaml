@@ -49,7 +49,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Kyverno is running although Portcullis has taken over, so the controllers of Portcullis wait. The log names its Lease.
+          summary: Kyverno is running although Portcullis has taken over, so the controllers of Portcullis wait. The log names the Lease that Kyverno holds.
       - alert: PortcullisBrokenPolicies
         expr: max(portcullis_broken_policies) > 0
         for: 5m

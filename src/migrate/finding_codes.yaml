@@ -42,7 +42,7 @@ attention:
   synchronized: Argo CD, Flux, Config Sync, Fleet, kapp or an operator manages Kyverno, and would start it again. Suspend that tool before the cut-over
   untested-version: Kyverno is neither 1.19 nor 1.20. For 1.20, which is tested only against a simulation, this is a note
 note:
-  minor-difference: A documented difference only reorders a list, or affects only unusual requests, such as those for which a rule fails
+  minor-difference: Portcullis evaluates the policy slightly differently from Kyverno. Only the order of a list differs, or the result for unusual requests, such as those that cause an error
   lookup: The planned values let policies read this resource
   lookup-unknown: The resource that a policy reads depends on the request, so the values allow everything that Kyverno may read
   trigger-read: A rule reads the requesting user, so the plan adds the matched resource to `triggerReads`
@@ -62,7 +62,7 @@ note:
   exception-ignored: Both engines ignore these exceptions because of their namespace. `migrate check` reports those outside `--exception-namespace`
   controller-off: Kyverno does not run a policy's controller, so Portcullis will not either
   images: Unlike Kyverno, Portcullis verifies image volumes. On most updates, it also verifies unchanged images
-  workloads: These policies for Pods skip some requests for Pod controllers, such as scaling down a Deployment
+  workloads: Unlike Kyverno, Portcullis does not apply the listed Pod policies to some requests for Pod controllers, such as scaling down a Deployment
   memory: The memory limit that Portcullis needs for a cluster of this size
   egress: Policies contact registries or services, so the chart's NetworkPolicy allows all outgoing connections
   image: No image of Portcullis was given; pass `--image`

@@ -113,7 +113,7 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
   if (state.is_webhook) {
     out.Single(
         "portcullis_webhook_ready", "gauge",
-        "1 if this replica is ready for requests. The controllers' own Pods lack this metric.",
+        "1 if this replica is ready for requests. Pods that run only the controllers lack it.",
         WhyNotReady(state, generation) == nullptr ? 1 : 0);
   }
   out.AddLoops(state.loops);

@@ -129,8 +129,8 @@ void AddNow(FlagGroup group, Args& args, const std::string& purpose) {
 
 void AddShowSecrets(FlagGroup group, Args& args) {
   group.Add("--show-secrets", &args.show_secrets,
-            "show Secret values instead of ***. Even without this flag, mutated and generated "
-            "objects from files are written unmasked");
+            "show Secret values instead of ***. docs/output.md lists where they appear even "
+            "without this flag");
 }
 
 void AddThreads(FlagGroup group, Args& args) {
