@@ -171,7 +171,7 @@ def metrics() -> str:
         "The time of a generate or mutate-existing rule includes its API calls.\n\n"
         "A replica keeps at most 4,000 series for policy results, 600 for policy durations, 1,000 for admission requests and 200 for request durations. Namespaced policies may use half of each limit.\n"
         "Once a limit is half used, new series lack the labels for the rule and the resource. Once it is reached, they also lack the policy's name.\n\n"
-        "Counters have a second allowance of the same size for series with the label `resource_namespace`. When it is used up, new series lack that label. Sums stay exact.\n"
+        "The two counters may keep as many series again that have the label `resource_namespace`. Beyond that, new series lack this label. No count is lost when a label is left out.\n"
     )
     alerts = [
         rule

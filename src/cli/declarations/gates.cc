@@ -20,8 +20,8 @@ namespace {
 // Adds -o with the report formats. `use` says which other kinds of value it accepts.
 void AddReports(Command& command, Parsed& parsed, OutputUse use) {
   AddOutput(command, parsed, {report::FormatNames().begin(), report::FormatNames().end()},
-            std::string(". FORMAT=FILE, or a file ending in .json, .sarif, .html, .md, .xml or "
-                        ".txt, also writes a report (repeatable)") +
+            std::string(". To write a file too, give FORMAT=FILE, or a name ending in .json, "
+                        ".sarif, .html, .md, .xml or .txt (repeatable)") +
                 (use == OutputUse::kObjects
                      ? ". Any other value is a file or directory for mutated and generated objects"
                      : ""));

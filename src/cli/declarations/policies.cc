@@ -7,7 +7,7 @@
 
 namespace portcullis::cli {
 
-constexpr std::string_view kReportFileHelp = ". FORMAT=FILE also writes a report (repeatable)";
+constexpr std::string_view kReportFileHelp = ". To write a file too, give FORMAT=FILE (repeatable)";
 
 void DeclareExplain(Command& program, Parsed& parsed) {
   Args& args = parsed.args;
