@@ -19,11 +19,20 @@ constexpr std::size_t kFillerBytes = std::size_t{500} << 10;
 constexpr std::size_t kBytesAtOnce = std::size_t{16} << 20;
 constexpr std::size_t kBytesPerSecond = std::size_t{128} << 10;
 
+// Returns text that gzip can shrink to no less than `bytes`.
+std::string Noise(std::size_t bytes) {
+  Dice dice(1);
+  std::string noise(bytes, ' ');
+  for (char& byte : noise) byte = static_cast<char>(dice.Below(256));
+  return go::Base64Encode(noise);
+}
+
 // A cluster whose rule reads the user who creates a Namespace. The Secrets from 1 to `last_shard`
-// are half full. The first three have known requesters and marks, and the next two new requests.
+// are partly full. The first three have known requesters and marks, and the next two new requests.
 class LargeJournal : public Cluster {
  public:
-  explicit LargeJournal(int last_shard = 5) : Cluster(1, {}, QuietLog()) {
+  explicit LargeJournal(int last_shard = 5, std::size_t filler_bytes = kFillerBytes)
+      : Cluster(1, {}, QuietLog()) {
     Create(R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy","metadata":{"name":"note"},
         "spec":{"background":false,"rules":[{"name":"note",
         "match":{"any":[{"resources":{"kinds":["Namespace"]}}]},
@@ -32,7 +41,7 @@ class LargeJournal : public Cluster {
         "data":{"data":{"user":"{{request.userInfo.username}}"}}}}]}})");
     StartReplicas();
     RunFor(kUntilListed);
-    const std::string filler = go::Base64Encode(std::string(kFillerBytes, 'x'));
+    const std::string filler = go::Base64Encode(std::string(filler_bytes, 'x'));
     for (int shard = 1; shard <= last_shard; ++shard) {
       const std::string secret = Fill(R"({"kind":"Secret","data":{"filler":"%2"},
           "metadata":{"name":"portcullis-journal-%1","namespace":"portcullis"}})",
@@ -66,6 +75,12 @@ class LargeJournal : public Cluster {
     };
     return kFillerBytes *
            static_cast<std::size_t>(std::ranges::count_if(server().log(), is_stored));
+  }
+  std::size_t SizeOf(int shard) {
+    std::size_t bytes = 0;
+    const Value data = doc::MapAt(server().Find(KeyOfShard(shard)), "data");
+    for (const auto& [key, value] : data.as_map()) bytes += value.as_string().size() / 4 * 3;
+    return bytes;
   }
   bool HasWaitingRequests() {
     const auto entries = [this](int shard) {
@@ -122,18 +137,52 @@ void RequestsThatCannotFitAreRejectedAtOnce() {
   constexpr int kRequests = 60;
   LargeJournal cluster;
   cluster.AddNamespaces(150);
-  Dice dice(1);
-  std::string noise(std::size_t{100} << 10, ' ');
-  for (char& byte : noise) byte = static_cast<char>(dice.Below(256));
+  const std::string noise = Noise(std::size_t{100} << 10);
   int rejected = 0;
   for (int number = 0; number < kRequests; ++number) {
-    cluster.Start([&, json = cluster.NextNamespace(go::Base64Encode(noise))] {
+    cluster.Start([&, json = cluster.NextNamespace(noise)] {
       if (!cluster.server().Handle({"POST", "/api/v1/namespaces", json}).ok()) ++rejected;
     });
   }
   cluster.RunFor(1000);
   Expect(rejected > kRequests / 3);
   cluster.RunFor(kResyncPeriod);  // The tasks must end before their variables do.
+}
+
+// Updates are recorded for a rule with a random value only while they leave half of a Secret to the
+// requests that must be recorded. That includes the updates that are still waiting for their turn.
+void OptionalRequestsLeaveHalfOfASecretFree() {
+  constexpr int kTriggers = 60;
+  constexpr std::size_t kFilled = std::size_t{400} << 10;
+  LargeJournal cluster(/*last_shard=*/5, kFilled);
+  cluster.Create(R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy","metadata":{"name":"draw"},
+      "spec":{"rules":[{"name":"draw","match":{"any":[{"resources":{"kinds":["ConfigMap"],
+        "names":["trigger-*"]}}]},
+      "generate":{"synchronize":true,"apiVersion":"v1","kind":"Secret","namespace":"shop",
+      "name":"{{request.object.metadata.name}}","data":{"data":{"key":"{{random('[a-z]{8}')}}"}}}}]}})");
+  cluster.RunFor(kUntilListed);
+  for (int number = 0; number < kTriggers; ++number) {
+    cluster.Create(
+        Fill(R"({"kind":"ConfigMap","metadata":{"name":"trigger-%1","namespace":"shop"}})",
+             {std::to_string(number)}));
+  }
+  cluster.AddNamespaces(200);
+  // Nothing leaves the journal until the other replica leads.
+  cluster.Stop(cluster.leader(), /*is_graceful=*/false);
+  const std::string update = Fill(R"({"data":{"note":"%1"}})", {Noise(std::size_t{20} << 10)});
+  for (int number = 0; number < kTriggers; ++number) {
+    cluster.Start([&, number] {
+      const std::string target =
+          "/api/v1/namespaces/shop/configmaps/trigger-" + std::to_string(number);
+      Expect(cluster.server().Handle({"PATCH", target, update}).ok());
+    });
+    cluster.RunFor(30);
+  }
+  cluster.RunFor(9000);
+  for (const int shard : {4, 5}) {
+    Expect(cluster.SizeOf(shard) > kFilled + (std::size_t{20} << 10));
+    Expect(cluster.SizeOf(shard) <= kFillerBytes);
+  }
 }
 
 // A trigger's job is put off while one of its marks is being stored. The heir's mark says that its
@@ -170,6 +219,7 @@ void RunJournalExamples() {
   ALongBurstStoresABoundedNumberOfBytes();
   ALeaderThatStopsWritesWithoutDelay();
   RequestsThatCannotFitAreRejectedAtOnce();
+  OptionalRequestsLeaveHalfOfASecretFree();
   ADeletionWaitsForATriggerWhoseMarkIsBeingStored();
 }
 

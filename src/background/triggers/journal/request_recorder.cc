@@ -39,15 +39,18 @@ void RequestRecorder::RecordOptional(JournalEntry entry,
                                      const std::function<void(bool is_kept)>& done) {
   Usage& usage = usage_[entry.shard];
   const std::size_t bytes = entry.packed.size() / 4 * 3;
-  // A measurement misses the entries that are still waiting to be sent.
-  const std::size_t unmeasured = std::max(usage.added, journal_.UnsentBytes(entry.shard) / 4 * 3);
-  if (usage.measured.value_or(0) + unmeasured + bytes > kOptionalBytes) {
+  if (usage.measured.value_or(0) + usage.added + usage.unwritten + bytes > kOptionalBytes) {
     Lose(entry.summary, "it would fill more than half of a Secret of the journal");
     return done(false);
   }
-  usage.added += bytes;
-  measure_.StartWithin(0);
-  Record(std::move(entry), /*may_hold=*/true, done);
+  usage.unwritten += bytes;
+  if (!usage.measured) measure_.StartWithin(0);
+  Record(std::move(entry), /*may_hold=*/true, [this, &usage, bytes, done](bool is_kept) {
+    usage.unwritten -= bytes;
+    usage.added += bytes;
+    measure_.StartWithin(0);
+    done(is_kept);
+  });
 }
 
 void RequestRecorder::MeasureWhatIsDue() {

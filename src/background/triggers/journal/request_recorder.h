@@ -54,8 +54,10 @@ class RequestRecorder {
   // How many bytes of one Secret are in use.
   struct Usage {
     std::optional<std::size_t> measured = {};
-    // The bytes of the optional entries that were recorded after that measurement.
+    // The bytes of the optional entries that were written after that measurement began.
     std::size_t added = 0;
+    // The bytes of the optional entries whose write has not ended, which no measurement can see.
+    std::size_t unwritten = 0;
     kube::ApiClient::CallId call = 0;
   };
 
