@@ -46,6 +46,7 @@ SCENES = {
         Scene(controller_scenes.clones, [GENERATE]),
         Scene(controller_scenes.clone_list, [GENERATE]),
         Scene(controller_scenes.journal, [GENERATE]),
+        Scene(controller_scenes.shared_journal, [GENERATE]),
         Scene(controller_scenes.together, [REPORTS, GENERATE]),
         Scene(controller_scenes.pause, [REPORTS, GENERATE, "controllers.ttl.enabled=true", "kyvernoCompat=true"], 1000),
         Scene(controller_scenes.cleanup, ["controllers.cleanup.enabled=true"]),
@@ -53,7 +54,7 @@ SCENES = {
     )
 }
 # These scenes send requests to the API server, which does not know the namespaces in mock storage.
-NEED_REAL_STORAGE = {"rbac", "tenants", "cel_tenants", "edits", "exceptions", "lookups", "journal"}
+NEED_REAL_STORAGE = {"rbac", "tenants", "cel_tenants", "edits", "exceptions", "lookups", "journal", "shared_journal"}
 
 
 def parse_options() -> argparse.Namespace:

@@ -5,7 +5,9 @@ import time
 
 from . import objects, policies
 from .admission_scenes import edit_message
+from .balancer import balanced
 from .cluster import etcd_peak_mib
+from .engines import PORT
 from .fill import delete_with_report, fill_policies, fill_rbac, fill_reported_workloads, fill_workloads, report_path
 from .harness import require, server, stage, wait
 from .objects import Json, encode, numbered
@@ -180,9 +182,13 @@ def mutate_existing(site: Site, teams: int) -> None:
     site.restart("restart")
 
 
-def journal(site: Site, teams: int) -> None:
-    """As many Namespaces again are created, under a rule that reads the requester. Needs real storage."""
+def print_journal(site: Site) -> None:
+    print(f"  etcd: {etcd_peak_mib()} MiB")
+    for name in ("journal_usage_ratio", "dropped_total", "backlog"):
+        print(f"  {name}: {max(site.replicas[0].metric('controller_' + name), default=0):g}", flush=True)
 
+
+def create_recorded_namespaces(site: Site, teams: int) -> None:
     def create(numbers: range) -> int:
         api, prototype = server.Api(), objects.namespace("new-" + objects.TEAM)
         refused = 0
@@ -192,20 +198,30 @@ def journal(site: Site, teams: int) -> None:
                 etcd_peak_mib()  # ends the scene if a full etcd is the reason
         return refused
 
-    def print_state() -> None:
-        print(f"  etcd: {etcd_peak_mib()} MiB")
-        for name in ("journal_usage_ratio", "dropped_total", "backlog"):
-            print(f"  {name}: {max(site.replicas[0].metric('controller_' + name), default=0):g}", flush=True)
-
     clients = 20
-    site.create(policies.note_requester())
-    site.restart()
     with site.measure("create the Namespaces") as cost, concurrent.futures.ThreadPoolExecutor(clients) as pool:
         begin = time.monotonic()
         cost.refused = sum(pool.map(create, (range(first, teams, clients) for first in range(clients))))
         cost.note = f"{cost.refused} refused in {time.monotonic() - begin:.0f} s"
     made = len(site.call("GET", "/api/v1/configmaps?fieldSelector=metadata.name%3Drequester")["items"])
     require(made == teams - cost.refused, f"{teams - cost.refused} Namespaces got {made} objects")
-    print_state()
+    print_journal(site)
+
+
+def journal(site: Site, teams: int) -> None:
+    """As many Namespaces again are created, under a rule that reads the requester. Needs real storage."""
+    site.create(policies.note_requester())
+    site.restart()
+    create_recorded_namespaces(site, teams)
     site.restart("restart")
-    print_state()
+    print_journal(site)
+
+
+def shared_journal(site: Site, teams: int) -> None:
+    """As journal, but with ten replicas, the chart's maximum. The memory and CPU time are those of a follower."""
+    site.create(policies.note_requester())
+    for _ in range(10):
+        site.start(is_called=False)
+    with balanced(PORT, [replica.port for replica in site.replicas]):
+        site.settle()
+        create_recorded_namespaces(site, teams)

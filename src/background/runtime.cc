@@ -20,6 +20,7 @@
 #include "background/trigger_reads.h"
 #include "background/triggers/journal/review_checks.h"
 #include "background/triggers/journal/review_screen.h"
+#include "background/triggers/journal/write_pace.h"
 #include "background/triggers/leader/trigger_controller.h"
 #include "background/triggers/run/recorded_update.h"
 #include "base/join.h"
@@ -145,6 +146,7 @@ Runtime::Runtime(RuntimeOptions options, std::unique_ptr<ClusterClient> client, 
       current_(std::move(current)),
       recorded_(std::move(recorded)) {
   client_->RunOnLoop([&] {
+    env_.stamp_name = DrawStampName();
     parts_ = std::make_unique<Parts>(*this);
     env_.events = &parts_->events;
     env_.watch_limit = &parts_->watch_limit;

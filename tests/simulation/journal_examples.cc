@@ -6,7 +6,9 @@
 #include <cstdint>
 #include <string>
 #include <utility>
+#include <vector>
 
+#include "background/cluster/objects.h"
 #include "example.h"
 #include "go/encoding.h"
 #include "model.h"
@@ -82,6 +84,27 @@ class LargeJournal : public Cluster {
     for (const auto& [key, value] : data.as_map()) bytes += value.as_string().size() / 4 * 3;
     return bytes;
   }
+  // Returns the stamps that replicas have left on the Secret.
+  std::vector<std::string> StampsOf(int shard) {
+    std::vector<std::string> stamps;
+    const Value all =
+        doc::MapAt(doc::MapAt(server().Find(KeyOfShard(shard)), "metadata"), "annotations");
+    for (const auto& [name, value] : all.as_map()) {
+      if (name.as_string().starts_with("portcullis/writer-"))
+        stamps.emplace_back(value.as_string());
+    }
+    return stamps;
+  }
+  // Makes it look as if seven more replicas had written to both Secrets with new requests.
+  void AddStamps(const std::string& value) {
+    for (const int shard : {4, 5}) {
+      for (int number = 100; number < 107; ++number) {
+        Patch(KeyOfShard(shard),
+              Fill(R"({"metadata":{"annotations":{"portcullis/writer-%1":"%2"}}})",
+                   {std::to_string(number), value}));
+      }
+    }
+  }
   bool HasWaitingRequests() {
     const auto entries = [this](int shard) {
       return doc::MapAt(server().Find(KeyOfShard(shard)), "data").size();
@@ -119,6 +142,27 @@ void ALongBurstStoresABoundedNumberOfBytes() {
   // Each replica adds requests, and the leader removes them.
   for (const int shard : {4, 5})
     Expect(cluster.StoredBytes(shard) <= (Cluster::kReplicas + 1) * most);
+}
+
+// The chart scales up to ten replicas, which must not store more than three.
+void ManyReplicasShareTheAllowanceOfThree() {
+  constexpr std::size_t kFilled = std::size_t{128} << 10;
+  LargeJournal cluster(/*last_shard=*/5, kFilled);
+  cluster.AddNamespaces(700);
+  const auto time_for_burst = [&](std::int64_t age_of_stamps) {
+    cluster.AddStamps(std::to_string(background::NowSeconds() - age_of_stamps));
+    const std::uint64_t begin = cluster.now();
+    cluster.AddNamespaces(40);
+    return cluster.now() - begin;
+  };
+  const std::uint64_t alone = time_for_burst(/*age_of_stamps=*/61);
+  Expect(alone > 5'000 && alone < 20'000);
+  Expect(time_for_burst(/*age_of_stamps=*/0) > 2 * alone);
+  // The replicas' own stamps are recent, and only the Secrets with new requests have any.
+  Expect(std::ranges::any_of(cluster.StampsOf(4), [](const std::string& time) {
+    return background::NowSeconds() - std::stoll(time) < 10;
+  }));
+  Expect(cluster.StampsOf(1).empty());
 }
 
 // The next leader would run a request again if it were left in the journal.
@@ -217,6 +261,7 @@ void ADeletionWaitsForATriggerWhoseMarkIsBeingStored() {
 
 void RunJournalExamples() {
   ALongBurstStoresABoundedNumberOfBytes();
+  ManyReplicasShareTheAllowanceOfThree();
   ALeaderThatStopsWritesWithoutDelay();
   RequestsThatCannotFitAreRejectedAtOnce();
   OptionalRequestsLeaveHalfOfASecretFree();

@@ -18,24 +18,6 @@ using doc::Value;
 
 namespace {
 
-// At this rate, the next write to a full shard waits eight seconds, which is less than the default
-// timeout of a webhook.
-constexpr std::uint64_t kBytesPerSecond = std::uint64_t{128} << 10;
-constexpr std::uint64_t kBytesAtOnce = std::uint64_t{16} << 20;
-
-constexpr std::uint64_t MillisecondsFor(std::uint64_t bytes) {
-  return bytes * 1000 / kBytesPerSecond;
-}
-
-// Returns about how many bytes etcd needs for the Secret. Its managedFields repeat each key.
-std::size_t StoredBytes(const Value& secret) {
-  std::size_t bytes = 0;
-  for (const auto& [key, value] : MapAt(secret, "data").as_map())
-    bytes +=
-        2 * key.as_string().size() + (value.is_string() ? value.as_string().size() / 4 * 3 : 0);
-  return bytes;
-}
-
 // Returns true if the API server has rejected a write as too large. The status 422 alone does not
 // show that, because admission policies deny with it too.
 bool IsTooLarge(const kube::ApiAnswer& answer) {
@@ -125,7 +107,7 @@ void JournalWriter::Flush(std::size_t shard) {
   constexpr std::uint64_t kStepMilliseconds = 20;
   Shard& own = shards_[shard];
   if (own.call != 0 || own.next.empty()) return;
-  if (!env_.is_stopping && own.paced_until > uv_now(env_.loop()) + MillisecondsFor(kBytesAtOnce))
+  if (!env_.is_stopping && !own.pace.AllowsWrite(uv_now(env_.loop())))
     return pace_.StartWithin(kStepMilliseconds);
   own.sent = std::move(own.next.front());
   own.next.pop_front();
@@ -141,12 +123,16 @@ void JournalWriter::Send(std::size_t shard, bool creates) {
   }
   const std::string name = JournalName(env_, shard);
   const std::string path = kube::CollectionPath("", "v1", "secrets", env_.ns);
+  const std::string now = std::to_string(NowSeconds());
+  // Only the leader writes to the other shards, so those need no stamp.
+  const Value stamp = std::ranges::count(kRequestShards, shard) != 0 ? Value::String(now) : Value();
   const Value metadata = MapWithoutUnset(
       arena,
       {{"name", name},
        {"labels",
         creates ? MapWithoutUnset(arena, {{"app.kubernetes.io/part-of", "portcullis"}}) : Value()},
-       {"annotations", MapWithoutUnset(arena, {{kJournalMark, "written"}})}});
+       {"annotations",
+        MapWithoutUnset(arena, {{kJournalMark, "written"}, {env_.stamp_name, stamp}})}});
   const auto finish = [this, shard, name](bool is_stored, const std::string& problem,
                                           std::string_view version = {}) {
     env_.complaints.Tell("write the Secret " + name, problem);
@@ -171,8 +157,7 @@ void JournalWriter::Send(std::size_t shard, bool creates) {
     shards_[shard].is_full = IsTooLarge(answer);
     if (creates && answer.is_conflict()) return Send(shard, /*creates=*/false);
     if (answer.ok()) {
-      std::uint64_t& until = shards_[shard].paced_until;
-      until = std::max(until, uv_now(env_.loop())) + MillisecondsFor(StoredBytes(answer.object));
+      shards_[shard].pace.Count(answer.object, uv_now(env_.loop()));
       return finish(true, {}, MetadataField(answer.object, "resourceVersion"));
     }
     if (creates || !IsMissing(answer)) return finish(false, answer.problem);

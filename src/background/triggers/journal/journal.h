@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "background/environment.h"
+#include "background/triggers/journal/write_pace.h"
 
 namespace portcullis::background {
 
@@ -63,9 +64,7 @@ base::Result<std::map<std::string, std::string>> ReadJournal(ClusterClient& clie
 // sent together in the next one. Such a batch is limited to kMaxBatchBytes, so that an entry that
 // does not fit makes few others fail. Use it only on the thread of the event loop.
 //
-// Each patch makes etcd store the whole Secret again, and keep that version for up to ten minutes.
-// So that a long burst cannot fill etcd, a writer stores at most 128 KiB a second in each shard,
-// after a first 16 MiB. Changes wait for their turn, except while the replica shuts down.
+// Changes wait until WritePace allows a write, except while the replica shuts down.
 class JournalWriter {
  public:
   static constexpr std::size_t kMaxBatchBytes = std::size_t{128} << 10;
@@ -97,8 +96,7 @@ class JournalWriter {
     std::deque<Batch> next;
     Batch sent;
     kube::ApiClient::CallId call = 0;
-    // The loop time, in milliseconds, at which the writes so far would end at the lasting rate.
-    std::uint64_t paced_until = 0;
+    WritePace pace;
     bool has_complained = false;
     bool is_full = false;
   };
