@@ -123,6 +123,23 @@ def test_rows(n):
     )
 
 
+def generating_rules(n):
+    rule = {
+        "match": {"any": [{"resources": {"kinds": ["Namespace"]}}]},
+        "generate": {
+            "apiVersion": "v1",
+            "kind": "ConfigMap",
+            "name": "owner",
+            "namespace": "{{request.object.metadata.name}}",
+            "synchronize": True,
+            "data": {"data": {"owner": "{{request.object.metadata.name}}"}},
+        },
+    }
+    spec = {"rules": [rule | {"name": f"r{i}"} for i in range(n)]}
+    policy = {"apiVersion": "kyverno.io/v1", "kind": "ClusterPolicy", "metadata": {"name": "p"}, "spec": spec}
+    return {"p.yaml": docs([policy])}
+
+
 BAD = "nginx"
 PARAM = "  paramKind: {apiVersion: v1, kind: ConfigMap}\n"
 # name: (n, files(n), command)
@@ -269,6 +286,8 @@ CASES = {
         },
         A,
     ),
+    "generate rules, checked": (100, generating_rules, ["check", "p.yaml"]),
+    "generate rules, for chart values": (100, generating_rules, ["create", "chart-values", "p.yaml"]),
     "SARIF findings": (
         500,
         lambda n: {"p.yaml": vpol("p"), "r.yaml": docs(pod(f"w{i}", BAD) for i in range(n))},

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "analysis/effects.h"
+#include "analysis/requests.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::analysis {
@@ -41,6 +42,25 @@ class Analysis : public testing::Test {
  private:
   base::Arena arena_;
 };
+
+TEST_F(Analysis, EachClassicRuleReadsTheRequesterOnItsOwn) {
+  const auto readers = [this](const std::string& condition) {
+    const std::string policy = R"({kind: ClusterPolicy, spec: {rules: [
+        {name: plain, generate: {kind: ConfigMap, name: a}},
+        {name: variable, generate: {kind: ConfigMap, name: '{{request.userInfo.username}}'}},
+        {name: excluded, exclude: {any: [{clusterRoles: [a]}]}, mutate: {targets: [{kind: Pod}]}},
+        {name: validating, validate: {message: '{{request.userInfo.username}}', deny: {}}}],
+        webhookConfiguration: {matchConditions: [{name: c, expression: ")";
+    Strings out;
+    for (const Rule& rule : RulesOf(Parsed(policy + condition + "\"}]}}}"))) {
+      if (ReadsRequester(rule)) out.emplace_back(rule.name);
+    }
+    return out;
+  };
+  EXPECT_EQ(readers("true"), (Strings{"variable", "excluded"}));
+  EXPECT_EQ(readers("request.userInfo.username != 'a'"),
+            (Strings{"plain", "variable", "excluded"}));
+}
 
 TEST_F(Analysis, EveryLanguageGivesTheSamePath) {
   for (const Rule& rule : {Validating("object.spec.containers.all(c, c.image == 'a')"),

@@ -48,13 +48,8 @@ bool RunsFor(const Rule& rule, match::Operation operation) {
 }  // namespace
 
 bool ReadsRequester(const Rule& rule) {
-  if (rule.family == policy::Family::kKyvernoClassic) {
-    base::Arena arena;
-    const policy::PolicyFacts facts = policy::kyverno::classic::FactsOf(rule.document, arena);
-    return std::ranges::any_of(facts.follow_ups, [&](const policy::FollowUp& one) {
-      return one.rule.name == rule.name && one.rule.reads_requester;
-    });
-  }
+  if (rule.family == policy::Family::kKyvernoClassic)
+    return policy::kyverno::classic::FollowUpReadsRequester(rule.document, rule.spec);
   return std::ranges::any_of(rule.reads, [&](const auto& read) {
     const std::string_view path = read.first;
     if (path == "request") return rule.ReadsWhole(path);

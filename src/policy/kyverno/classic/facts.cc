@@ -146,6 +146,16 @@ void ReadDownstreams(const model::Generation& generate, FollowUpRule& out) {
 }
 
 // Describes a generate or mutate-existing rule, which runs in the background after a request.
+bool HasFollowUp(const model::Rule& rule) { return rule.generate || !rule.targets.empty(); }
+
+// Returns what a rule reads, including the policy's matchConditions, which hold for all its rules.
+Reads ReadsOfFollowUp(const Value& spec, const Value& rule) {
+  FieldErrors ignored;
+  Reads reads = ReadsOfRule(rule);
+  reads |= RequestConditions::Compile(spec, ignored).reads();
+  return reads;
+}
+
 FollowUp FollowUpOf(const Value& spec, const model::Rule& decoded, base::Arena& arena) {
   using match::Operation;
   const Value& rule = decoded.written;
@@ -173,9 +183,7 @@ FollowUp FollowUpOf(const Value& spec, const model::Rule& decoded, base::Arena& 
     out.on_delete = out.on_delete || std::ranges::count(filter.operations, Operation::kDelete) != 0;
   }
 
-  FieldErrors ignored;
-  Reads reads = ReadsOfRule(rule);
-  reads |= RequestConditions::Compile(spec, ignored).reads();
+  const Reads reads = ReadsOfFollowUp(spec, rule);
   out.SetReads(reads);
   // Reading the resourceVersion counts as reading the old object. An UPDATE request has the version
   // that it replaces, whereas a watch event shows the new one.
@@ -209,6 +217,11 @@ Reads ReadsOfRule(const Value& rule) {
   return out;
 }
 
+bool FollowUpReadsRequester(const Value& document, const Value& rule) {
+  return HasFollowUp(model::DecodeRule(rule)) &&
+         ReadsOfFollowUp(MapAt(document, "spec"), rule).requester;
+}
+
 std::string SyntaxErrorIn(const Value& part) {
   base::Arena arena;
   const auto compiled = variables::Template::Compile(part, {}, arena);
@@ -238,8 +251,7 @@ PolicyFacts FactsOf(const Value& document, base::Arena& arena) {
   for (const model::Rule& rule : model::DecodePolicy(spec).rules) {
     out.rules.emplace(rule.name, TypeOfRule(rule));
     out.matchers.push_back(rule.written);
-    if (rule.generate || !rule.targets.empty())
-      out.follow_ups.push_back(FollowUpOf(spec, rule, arena));
+    if (HasFollowUp(rule)) out.follow_ups.push_back(FollowUpOf(spec, rule, arena));
   }
   return out;
 }

@@ -18,6 +18,10 @@ namespace portcullis::policy::kyverno::classic {
 // included, because the code that compiles them reports their reads.
 Reads ReadsOfRule(const doc::Value& rule);
 
+// Returns true if `rule` is a generate or mutate-existing rule that reads the requester. FactsOf
+// gives the same answer, but it analyses all rules of the policy.
+bool FollowUpReadsRequester(const doc::Value& document, const doc::Value& rule);
+
 // Returns the first JMESPath syntax error in the variables of `part`, or an empty string if there
 // is none. `part` holds conditions or a `context` entry. ReadsOfRule may count an invalid variable
 // as reading the whole request.
