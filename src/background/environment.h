@@ -134,7 +134,8 @@ struct Environment : RuntimeOptions {
   // Only the event loop's thread may use the following members.
   ViewPtr view;
   bool is_stopping = false;  // true once the replica has begun to shut down
-  std::string stamp_name;    // by which WritePace recognizes this replica's writes
+  // The name of the annotation in which this replica notes its last write to a journal Secret.
+  std::string stamp_name;
   RuleVersions rule_versions;
   EventRecorder* events = nullptr;
   std::weak_ptr<UnseenWrites> unseen_writes;  // while this replica leads

@@ -21,7 +21,7 @@ constexpr std::size_t kFillerBytes = std::size_t{500} << 10;
 constexpr std::size_t kBytesAtOnce = std::size_t{16} << 20;
 constexpr std::size_t kBytesPerSecond = std::size_t{128} << 10;
 
-// Returns text that gzip can shrink to no less than `bytes`.
+// Returns `bytes` random bytes in base64. gzip cannot compress that text below `bytes`.
 std::string Noise(std::size_t bytes) {
   Dice dice(1);
   std::string noise(bytes, ' ');
@@ -84,7 +84,7 @@ class LargeJournal : public Cluster {
     for (const auto& [key, value] : data.as_map()) bytes += value.as_string().size() / 4 * 3;
     return bytes;
   }
-  // Returns the stamps that replicas have left on the Secret.
+  // Returns the values of the Secret's stamps: the annotations with each replica's last write time.
   std::vector<std::string> StampsOf(int shard) {
     std::vector<std::string> stamps;
     const Value all =
@@ -144,7 +144,7 @@ void ALongBurstStoresABoundedNumberOfBytes() {
     Expect(cluster.StoredBytes(shard) <= (Cluster::kReplicas + 1) * most);
 }
 
-// The chart scales up to ten replicas, which must not store more than three.
+// The chart scales up to ten replicas. Together they must not store more bytes than three would.
 void ManyReplicasShareTheAllowanceOfThree() {
   constexpr std::size_t kFilled = std::size_t{128} << 10;
   LargeJournal cluster(/*last_shard=*/5, kFilled);
@@ -211,7 +211,7 @@ void OptionalRequestsLeaveHalfOfASecretFree() {
              {std::to_string(number)}));
   }
   cluster.AddNamespaces(200);
-  // Nothing leaves the journal until the other replica leads.
+  // Stop the leader, so that no request is removed from the journal until the other replica leads.
   cluster.Stop(cluster.leader(), /*is_graceful=*/false);
   const std::string update = Fill(R"({"data":{"note":"%1"}})", {Noise(std::size_t{20} << 10)});
   for (int number = 0; number < kTriggers; ++number) {

@@ -124,6 +124,7 @@ void JournalWriter::Send(std::size_t shard, bool creates) {
   const std::string name = JournalName(env_, shard);
   const std::string path = kube::CollectionPath("", "v1", "secrets", env_.ns);
   const std::string now = std::to_string(NowSeconds());
+  // All replicas write to the shards with requests, and count each other by their stamps there.
   // Only the leader writes to the other shards, so those need no stamp.
   const Value stamp = std::ranges::count(kRequestShards, shard) != 0 ? Value::String(now) : Value();
   const Value metadata = MapWithoutUnset(

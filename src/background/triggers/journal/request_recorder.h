@@ -54,9 +54,10 @@ class RequestRecorder {
   // How many bytes of one Secret are in use.
   struct Usage {
     std::optional<std::size_t> measured = {};
-    // The bytes of the optional entries that were written after that measurement began.
+    // The bytes of the optional entries that were written after the read for `measured` began.
     std::size_t added = 0;
-    // The bytes of the optional entries whose write has not ended, which no measurement can see.
+    // The bytes of the optional entries that are still being written. A read of the Secret may
+    // miss them.
     std::size_t unwritten = 0;
     kube::ApiClient::CallId call = 0;
   };

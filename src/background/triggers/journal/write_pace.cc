@@ -12,8 +12,8 @@
 namespace portcullis::background {
 namespace {
 
-// At this rate, the next write to a full Secret waits eight seconds, which is less than the default
-// timeout of a webhook.
+// The rate to which a writer is limited after its first kBytesAtOnce. With up to three replicas, a
+// write to a full Secret waits eight seconds, which is less than the default timeout of a webhook.
 constexpr std::uint64_t kLastingBytesPerSecond = std::uint64_t{128} << 10;
 constexpr std::uint64_t kBytesAtOnce = std::uint64_t{16} << 20;
 constexpr std::uint64_t kReplicasAtFullRate = 3;
@@ -32,7 +32,8 @@ std::uint64_t StoredBytes(const doc::Value& secret) {
   return bytes;
 }
 
-// Returns how many stamps differ from this replica's clock by less than a minute.
+// Returns how many replicas have written to the Secret in the last minute, according to their
+// stamps. A stamp may be up to a minute in the future, because the replicas' clocks can differ.
 std::uint64_t RecentWriters(const doc::Value& secret) {
   constexpr std::int64_t kRecentSeconds = 60;
   const std::int64_t now = NowSeconds();

@@ -5,8 +5,8 @@
 // the whole Secret, and keep that version for up to ten minutes, so a long burst could fill etcd.
 //
 // A writer may store 16 MiB at once, and then 128 KiB a second. If more than three replicas write
-// to the Secret, they share the allowance of three. They count each other by *stamps*: annotations
-// in which each replica notes the time of its last write.
+// to the Secret, they share the allowance of three. The replicas count each other by *stamps*:
+// annotations in which each replica notes the time of its last write, in Unix seconds.
 
 #include <cstdint>
 #include <string>
@@ -15,19 +15,19 @@
 
 namespace portcullis::background {
 
-// Returns the name of a stamp for a new replica, whose value must be the time in Unix seconds. The
-// name is one of 64, so that old stamps cannot pile up. Two replicas that draw it count as one.
+// Returns a random name for a new replica's stamp. There are only 64 names, so that old stamps
+// cannot pile up. Two replicas that draw the same name count as one.
 std::string DrawStampName();
 
-// All times are those of the event loop, in milliseconds.
+// Tracks what one writer has stored in one Secret. `now` is the event loop's time in milliseconds.
 class WritePace {
  public:
   bool AllowsWrite(std::uint64_t now) const;
-  // Counts a successful write. `secret` is the API server's answer.
+  // Counts a successful write against the allowance. `secret` is the API server's response.
   void Count(const doc::Value& secret, std::uint64_t now);
 
  private:
-  // The time at which the writes so far would end at the lasting rate.
+  // The time at which the writes so far would end if they had been made at 128 KiB a second.
   std::uint64_t paced_until_ = 0;
 };
 

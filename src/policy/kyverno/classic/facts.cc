@@ -145,7 +145,7 @@ void ReadDownstreams(const model::Generation& generate, FollowUpRule& out) {
   out.has_one_target = !generate.has_loops && !out.clones_list;
 }
 
-// Describes a generate or mutate-existing rule, which runs in the background after a request.
+// Returns true for a generate or mutate-existing rule.
 bool HasFollowUp(const model::Rule& rule) { return rule.generate || !rule.targets.empty(); }
 
 // Returns what a rule reads, including the policy's matchConditions, which hold for all its rules.
@@ -156,6 +156,7 @@ Reads ReadsOfFollowUp(const Value& spec, const Value& rule) {
   return reads;
 }
 
+// Describes a generate or mutate-existing rule, which runs in the background after a request.
 FollowUp FollowUpOf(const Value& spec, const model::Rule& decoded, base::Arena& arena) {
   using match::Operation;
   const Value& rule = decoded.written;
