@@ -13,6 +13,7 @@
 #include "mistakes/replaced_values.h"
 #include "mistakes/subresource_selectors.h"
 #include "model/exception.h"
+#include "server/wrong_kinds.h"
 #include "webhooks/reach.h"
 #include "world/policy_notes.h"
 
@@ -83,6 +84,8 @@ std::vector<std::string> ExceptionWarnings(const input::Document& exception,
     out.push_back(note.path + ": " + note.message);
   AddSelectorWarnings(exception.root, out);
   const policy::ExceptionUse use = settings.UseOf(exception);
+  for (std::string& warning : WrongKindsInException(exception.root, use, generation))
+    out.push_back(std::move(warning));
   if (!use.is_tenants) return out;
   engine::PolicySetBuilder builder;
   const policy::LoadReport report = builder.Add(
@@ -115,7 +118,7 @@ std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generati
   builder.Add({.value = policy, .span = {}, .types = &types, .replaced = {}},
               policy::LoadMode::kWebhook);
   const auto set = builder.Build(/*unbound_deny=*/false);
-  std::vector<std::string> out;
+  std::vector<std::string> out = ExceptionsWithWrongKind(policy, settings.exceptions, generation);
   AddSelectorWarnings(policy, out);
   world::RuleChecker checker(types);
   for (const engine::PolicySet::Member& member : set->families()) {

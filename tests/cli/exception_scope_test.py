@@ -283,7 +283,8 @@ class NearMisses(Scenario):
                 self.assertEqual(
                     self.outcome(policy, cel_exception("p", kind=kind, condition=CONDITIONS["false"])), {"pass"}, kind
                 )
-            self.assertEqual(self.outcome(policy, cel_exception("p", kind="ValidatingPolicy")), {"pass"})
+            leftover = cel_exception("p", kind="ValidatingPolicy")
+            self.assertEqual(self.outcome(policy, leftover), {"stopped" if form == "deleting" else "pass"}, form)
 
     def test_a_missing_namespace_stops_what_writes(self):
         for form, kind in (("generate", "Policy"), ("cleanup", "CleanupPolicy")):

@@ -214,6 +214,42 @@ def tenants():
         check(text, (text in errors) == is_said, errors)
 
 
+def wrong_kinds():
+    def warnings(o):
+        status, _, errors = site.kubectl("apply", "--dry-run=server", "-f", "-", text=json.dumps(o))
+        assert status == 0, errors
+        return [line for line in errors.splitlines() if " the kind " in line]
+
+    def warns(o, *texts):
+        def is_warned():
+            return any(all(text in line for text in texts) for line in warnings(o))
+
+        check(f"kubectl apply warns: {texts}", eventually(is_warned), warnings(o))
+
+    deletes = {"schedule": "0 0 1 1 *", "matchConstraints": rules("configmaps")}
+    generates = {"matchConstraints": rules("services"), "generate": [{"expression": "generator.Apply('a', [])"}]}
+    site.put(
+        thing("GeneratingPolicy", "default-deny", version=CEL, spec=generates),
+        thing("DeletingPolicy", "maps", version=CEL, spec=deletes),
+        thing("DeletingPolicy", "sweep", version=CEL, spec=deletes),
+        thing("NamespacedDeletingPolicy", "tidy", "a", CEL, spec=deletes),
+        exception("early", "ops", "later"),
+    )
+    warns(exception("e", "ops", "sweep"), "kind DeletingPolicy, not ValidatingPolicy", "stops it")
+    warns(exception("e", "ops", "tidy"), "write `kind: NamespacedDeletingPolicy`", "stops it")
+    warns(exception("e", "ops", "default-deny"), "kind GeneratingPolicy, not ValidatingPolicy", "does not apply")
+    warns(exception("e", "ops", "old"), "kind ClusterPolicy, not ValidatingPolicy", "does not apply")
+    warns(exception("e", "a", "tidy"), "kind NamespacedDeletingPolicy", "does not apply")
+    warns(thing("DeletingPolicy", "later", version=CEL, spec=deletes), "PolicyException ops/early", "stops it")
+    for what, fine in (
+        ("the right kind", exception("e", "ops", "sweep", policyRefs=[{"name": "sweep", "kind": "DeletingPolicy"}])),
+        ("a policy that has a namesake", exception("e", "ops", "maps")),
+        ("that namesake", thing("NamespacedDeletingPolicy", "maps", "a", CEL, spec=deletes)),
+        ("the policy of another tenant", exception("e", "b", "tidy")),
+    ):
+        check(f"no warning for {what}", not warnings(fine), warnings(fine))
+
+
 with installation.installed() as site:
     for space in ("ops", "a", "b", "c"):
         site.namespace(space)
@@ -223,4 +259,5 @@ with installation.installed() as site:
     tenants()
     deleted_by_a_tenant()
     expired()
+    wrong_kinds()
 stage.finish()

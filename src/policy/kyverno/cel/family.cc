@@ -102,6 +102,27 @@ struct Kind {
   }
 };
 
+// Lists exceptions under each policy name that they refer to.
+using ExceptionIndex = std::map<std::string_view, std::vector<std::shared_ptr<PolicyException>>>;
+
+ExceptionIndex ByPolicyName(std::span<const std::shared_ptr<PolicyException>> exceptions) {
+  ExceptionIndex out;
+  for (const auto& exception : exceptions) {
+    for (const PolicyRef& ref : exception->refs) {
+      auto& list = out[ref.name];
+      if (list.empty() || list.back() != exception) list.push_back(exception);
+    }
+  }
+  return out;
+}
+
+std::span<const std::shared_ptr<PolicyException>> Naming(const ExceptionIndex& index,
+                                                         std::string_view name) {
+  const auto found = index.find(name);
+  if (found == index.end()) return {};
+  return found->second;
+}
+
 class KyvernoLoader final : public FamilyLoader {
  public:
   explicit KyvernoLoader(std::shared_ptr<CrossReferences> shared) : shared_(std::move(shared)) {
@@ -178,7 +199,7 @@ class KyvernoLoader final : public FamilyLoader {
     base::ErrorList notes;
     for (const auto& exception : exceptions_) CheckRefs(*exception, notes);
     for (const Kind& kind : kinds_) {
-      for (const auto& policy : kind.policies) AddNearMisses(kind, policy->info);
+      for (const auto& policy : kind.policies) AddNearMisses(policy->info);
     }
     FamilySets sets;
     for (Kind& kind : kinds_) {
@@ -308,19 +329,13 @@ class KyvernoLoader final : public FamilyLoader {
     for (const Kind& kind : kinds_) {
       for (const auto& policy : kind.policies) names_.emplace(policy->info.kind, policy->info.name);
     }
-    for (const auto& exception : exceptions_) {
-      for (const PolicyRef& ref : exception->refs) {
-        auto& list = exceptions_by_name_[ref.name];
-        if (list.empty() || list.back() != exception) list.push_back(exception);
-      }
-    }
+    exceptions_by_name_ = ByPolicyName(exceptions_);
+    invalid_by_name_ = ByPolicyName(invalid_exceptions_);
   }
 
   // The valid exceptions that refer to a policy of this name, of whatever kind.
   std::span<const std::shared_ptr<PolicyException>> ExceptionsNaming(std::string_view name) const {
-    const auto found = exceptions_by_name_.find(name);
-    if (found == exceptions_by_name_.end()) return {};
-    return found->second;
+    return Naming(exceptions_by_name_, name);
   }
 
   // Every reference names a policy that exists.
@@ -364,7 +379,7 @@ class KyvernoLoader final : public FamilyLoader {
 
   // An exception that has the name of a policy that may write, but the wrong kind or API group,
   // counts as an invalid exception of that policy.
-  void AddNearMisses(const Kind& kind, const PolicyInfo& policy) {
+  void AddNearMisses(const PolicyInfo& policy) {
     if (policy.type->verb == Verb::kValidate || policy.type->verb == Verb::kVerifyImages) return;
     const auto add = [&](PolicyException exception, std::string problem) {
       exception.refs = {{policy.name, policy.kind}};
@@ -373,15 +388,17 @@ class KyvernoLoader final : public FamilyLoader {
       invalid_exceptions_.push_back(std::make_shared<PolicyException>(std::move(exception)));
     };
     const auto misses_by_kind = [&](const PolicyRef& ref) {
-      const PolicyKind* named = FindPolicyKind(ref.kind);
-      return ref.name == policy.name && (named == nullptr || kind.Reads(ref.kind)) &&
+      return ref.name == policy.name && IsStoppedByWrongKind(*policy.type, ref.kind) &&
              !names_.contains({ref.kind, ref.name});
     };
-    for (const auto& exception : ExceptionsNaming(policy.name)) {
+    const auto add_if_missed = [&](const std::shared_ptr<PolicyException>& exception) {
       if (!exception->scope.only_validates() && !exception->RefersTo(policy.kind, policy.name) &&
           std::ranges::any_of(exception->refs, misses_by_kind))
         add(*exception, "its policyRefs lack the kind " + policy.kind);
-    }
+    };
+    std::ranges::for_each(ExceptionsNaming(policy.name), add_if_missed);
+    if (policy.type->verb == Verb::kDelete)
+      std::ranges::for_each(Naming(invalid_by_name_, policy.name), add_if_missed);
     if (shared_->classic_policies.contains(policy.name)) return;
     const std::string with_namespace = policy.ns + "/" + policy.name;
     for (const CrossReferences::Reference& classic : shared_->of_classic_exceptions) {
@@ -416,6 +433,7 @@ class KyvernoLoader final : public FamilyLoader {
       }
       NoteUnhonoured(*exception, policy, notes);
       NoteUnknownVariables(*exception, policy, notes);
+      NoteMissingRequest(*exception, policy.info, notes);
       AttachTo(policy, exception, notes);
       for (const auto& variant : policy.variants) {
         AttachTo(*variant, exception, notes);
@@ -448,6 +466,20 @@ class KyvernoLoader final : public FamilyLoader {
     }
   }
 
+  static void NoteMissingRequest(const PolicyException& exception, const PolicyInfo& policy,
+                                 base::ErrorList& notes) {
+    if (policy.type->verb != Verb::kDelete) return;
+    for (const char* variable : {"request", "oldObject"}) {
+      if (!exception.form.Reads(variable)) continue;
+      notes.push_back(Note(base::ErrorCode::kUnsupported,
+                           "PolicyException " + exception.key + " reads " + variable + ", which " +
+                               policy.kind + " " + policy.name +
+                               " does not have, so it can stop the policy for every object",
+                           exception.span));
+      notes.back().hint = "read `object` instead, as in object.metadata.name";
+    }
+  }
+
   static void NoteUnhonoured(const PolicyException& exception, const PolicyCommon& policy,
                              base::ErrorList& notes) {
     const std::string title = "PolicyException " + exception.key;
@@ -475,10 +507,18 @@ class KyvernoLoader final : public FamilyLoader {
   std::vector<std::shared_ptr<PolicyException>> invalid_exceptions_;
   // Finish makes these, so that it need not compare each exception with each policy.
   std::set<std::pair<std::string, std::string>> names_;  // the kind and name of each policy
-  std::map<std::string_view, std::vector<std::shared_ptr<PolicyException>>> exceptions_by_name_;
+  ExceptionIndex exceptions_by_name_;
+  ExceptionIndex invalid_by_name_;
 };
 
 }  // namespace
+
+bool IsStoppedByWrongKind(const PolicyKind& actual, std::string_view named) {
+  if (actual.validates()) return false;
+  const PolicyKind* known = FindPolicyKind(named);
+  return actual.verb == Verb::kDelete || known == nullptr ||
+         (known->family == actual.family && known->verb == actual.verb);
+}
 
 std::unique_ptr<FamilyLoader> NewLoader() { return NewLoader(std::make_shared<CrossReferences>()); }
 
