@@ -293,7 +293,7 @@ src/cli/commands/convert_*:
   tests: [cli/convert_files_test, cli/convert_repository_test]
   slow: [cli/convert_test, extra/convert_replace_test]
 src/cli/commands/create_*:
-  tests: [cli/authoring_test, cli/chart_values_test, cli/exception_scope_test, cli/misleading_policies_test, cli/remedies_test]
+  tests: [cli/authoring_test, cli/chart_values_test, cli/exception_deletions_test, cli/exception_scope_test, cli/misleading_policies_test, cli/remedies_test]
 src/cli/commands/diff_*:
   tests: [cli/diff_search_test, cli/diff_test]
   slow: [extra/diff_*]

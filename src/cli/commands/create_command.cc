@@ -1,6 +1,7 @@
 // `create` implements the scaffolding commands of `kyverno create`, and writes objects in the
 // current API versions.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
@@ -12,6 +13,7 @@
 #include <tuple>
 #include <vector>
 
+#include "analysis/analysis.h"
 #include "autogen/native.h"
 #include "base/join.h"
 #include "base/output_file.h"
@@ -271,6 +273,7 @@ class Scaffold {
   }
 
   void CelException() {
+    std::size_t deleting = 0;
     for (const std::string& word : All("policy")) {
       const std::size_t slash = word.find('/');
       const std::string kind =
@@ -278,13 +281,16 @@ class Scaffold {
       const policy::PolicyKind* known = policy::FindPolicyKind(kind);
       if (known == nullptr || known->family != policy::Family::kKyvernoCel)
         error_ = "--policy: " + kind + " is not a kind of policies.kyverno.io";
+      if (known != nullptr && known->verb == policy::Verb::kDelete) ++deleting;
       Value reference = Named("name", Referred(word.substr(slash + 1)));
       Set(reference, {"kind"}, kind);
       Append(root_, {"spec", "policyRefs"}, reference);
     }
+    const bool has_request = deleting == 0;
+    if (!has_request) CheckFlagsForDeletion(/*has_other_kinds=*/deleting < All("policy").size());
     for (const auto& [option, operation] : {std::pair("any", " || "), {"all", " && "}}) {
-      AddCondition(option, base::Join(Each(option, 1), operation, [this](const Words& words) {
-                     return FilterExpression(Filter(words));
+      AddCondition(option, base::Join(Each(option, 1), operation, [&](const Words& words) {
+                     return FilterExpression(Filter(words), has_request);
                    }));
     }
     std::size_t number = 0;
@@ -292,7 +298,26 @@ class Scaffold {
       AddCondition("condition-" + std::to_string(++number), expression);
     if (!IsForContainers() && doc::LookupKeys(root_, {"spec", "matchConditions"}) == nullptr)
       error_ = "pass --any, --all or --condition: without one, every resource would be exempt";
-    Set(root_, {"spec", "expiresAt"}, Expiry("720h"));
+    // When an exception for a DeletingPolicy expires, the objects that it protected are deleted.
+    Set(root_, {"spec", "expiresAt"}, Expiry(has_request ? "720h" : "never"));
+  }
+
+  // Records an error for each flag that cannot work with a DeletingPolicy, which sees only stored
+  // objects.
+  void CheckFlagsForDeletion(bool has_other_kinds) {
+    if (has_other_kinds && (!All("any").empty() || !All("all").empty() || One("expires").empty()))
+      error_ =
+          "create a separate exception for the DeletingPolicy, because its filters and its default "
+          "expiry differ from those of other kinds";
+    if (IsForContainers())
+      error_ = "--container exempts only from validation, so a DeletingPolicy would still delete";
+    for (const std::string& expression : args_.options.at("condition")) {
+      const std::vector<std::string> paths = analysis::PathsOfCel(expression);
+      for (const std::string variable : {"request", "oldObject"}) {
+        if (std::ranges::count(paths, variable) != 0)
+          error_ = "--condition: a DeletingPolicy has no " + variable + ", so read object instead";
+      }
+    }
   }
 
   void AddCondition(const std::string& name, const std::string& expression) {
@@ -311,12 +336,23 @@ class Scaffold {
            R"( == "" && object.?metadata.?generateName.orValue(""))" + test + ")";
   }
 
-  std::string FilterExpression(const Value& filter) {
-    return base::Join(filter.as_map(), " && ", [this](const doc::MapEntry& entry) {
+  // Returns the CEL expression that a key of a filter, such as "names", is compared with.
+  std::string FilteredField(std::string_view key, bool has_request) {
+    if (has_request)
+      return key == "kinds" ? "request.kind.kind"
+                            : "request." + std::string(key.substr(0, key.size() - 1));
+    if (key == "operations") error_ = "a DeletingPolicy has no request, so leave out operation=";
+    // As in a request, a Namespace is in itself. Deleting it would delete everything in it.
+    if (key == "namespaces")
+      return R"(object.metadata.?namespace.orValue(object.kind == "Namespace" ? )"
+             R"(object.metadata.name : ""))";
+    return key == "kinds" ? "object.kind" : "object.metadata.name";
+  }
+
+  std::string FilterExpression(const Value& filter, bool has_request) {
+    return base::Join(filter.as_map(), " && ", [&](const doc::MapEntry& entry) {
       const std::string_view key = entry.key.as_string();
-      const std::string field = key == "kinds"
-                                    ? "request.kind.kind"
-                                    : "request." + std::string(key.substr(0, key.size() - 1));
+      const std::string field = FilteredField(key, has_request);
       const std::string any = base::Join(entry.value.as_list(), " || ", [&](const Value& value) {
         std::string_view text = value.as_string();
         const bool is_prefix = text.ends_with('*');
@@ -326,7 +362,7 @@ class Scaffold {
         if (key == "kinds" && text.find('/') != std::string_view::npos)
           error_ =
               "with --policy, write a kind without its group and version: " + std::string(text);
-        if (is_prefix && key == "names") return NamePrefixTest(text);
+        if (is_prefix && key == "names" && has_request) return NamePrefixTest(text);
         return is_prefix ? field + ".startsWith(" + go::GoQuote(text) + ")"
                          : field + " == " + go::GoQuote(text);
       });

@@ -64,8 +64,10 @@ void DeclareCreateException(Command& create, Args& args) {
                 "CEL policies to exempt from: [KIND/]NAME (default kind: ValidatingPolicy)");
   exception.Add("--condition EXPRESSION",
                 "with --policy: exempt only resources for which this CEL expression is true");
-  exception.Add("--expires TIME",
-                "date, RFC 3339 time, duration or never (default with --policy: 30d)");
+  exception.Add(
+      "--expires TIME",
+      "date, RFC 3339 time, duration or never (default with --policy: 30d, but never for a "
+      "DeletingPolicy)");
   exception.Add("--container [NAME=]IMAGE",
                 "exempt only these containers, in the namespaces of --in-namespace");
   exception.Add("--in-namespace NAMESPACE",

@@ -1,10 +1,13 @@
 """The controllers neither delete nor overwrite what is exempt, or what others have written."""
 
 import json
+import subprocess
 
+import stage
 from framework.objects import CEL, RBAC, grant, rules, thing
 from stage import check, require
 
+import yaml
 from controllers.cases.cleanup_and_ttl import is_deleted
 from controllers.cases.common import account, backlog, becomes, data_of, generates, settle, start, stop, stored, uid_of
 from controllers.cases.full_journal import await_failure
@@ -50,6 +53,38 @@ def test_cleanup_spares_exempt_objects(site, ns):
     )
     becomes("the others go", lambda: [is_deleted(site, o) for o in goes], [True, True])
     require("the end of a run", lambda: "a cleanup policy ran" in replica.log())
+    for o in stays:
+        check(f"{o['metadata']['name']} stays", not is_deleted(site, o))
+
+
+def test_cleanup_spares_what_created_exceptions_name(site, ns):
+    """One exception has the kind that `create exception` writes by default."""
+
+    def created(name, *flags):
+        command = [stage.BINARY, "create", "exception", name, f"--namespace={ns}", *flags]
+        return yaml.safe_load(subprocess.run(command, capture_output=True, check=True).stdout)
+
+    stale = {"stale": "yes"}
+    goes = [thing("Namespace", "dropped", labels=stale), thing("ConfigMap", "plain", ns, labels=stale)]
+    stays = [
+        thing("Namespace", "wanted", labels=stale),
+        thing("ConfigMap", "inside", "wanted", labels=stale),
+        thing("ConfigMap", "web-1", ns, labels=stale),
+        thing("ConfigMap", "ledger", ns, labels=stale),
+    ]
+    match = rules() | {"objectSelector": {"matchLabels": stale}}
+    match["resourceRules"][0]["resources"].append("namespaces")
+    site.put(
+        *grant("namespaces", "", "namespaces", "delete"),
+        *goes,
+        *stays,
+        created("right", "--policy=DeletingPolicy/tidy", "--any=namespace=wanted", "--any=kind=ConfigMap,name=web-*"),
+        created("wrong", "--policy=tidy", "--condition=object.metadata.name == 'ledger'"),
+        thing("DeletingPolicy", "tidy", version=CEL, spec={"schedule": "* * * * * * *", "matchConstraints": match}),
+    )
+    replica = site.replica("--controllers=cleanup", "--shutdown-delay=0s", f"--exception-namespace={ns}")
+    becomes("the others go", lambda: [is_deleted(site, o) for o in goes], [True, True])
+    require("the error of the run", lambda: f"stopped by PolicyException {ns}/wrong" in replica.log())
     for o in stays:
         check(f"{o['metadata']['name']} stays", not is_deleted(site, o))
 
