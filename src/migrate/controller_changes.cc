@@ -26,10 +26,13 @@ namespace {
 using background::GenerateLabel;
 using background::TriggerRule;
 
+// Returns true if the rule cannot run for a trigger whose request Portcullis has not recorded.
+bool NeedsRequest(const TriggerRule& rule) { return rule.reads_requester || rule.reads_old_object; }
+
 // Returns why the object would no longer follow its rule, or an empty string if it still would.
 std::string_view WhyUnsynchronized(const TriggerRule& rule, const Value& object) {
   if (!rule.FollowsStoredTriggers()) return {};  // Kyverno does not synchronize it either
-  if (rule.reads_requester || rule.reads_old_object)
+  if (NeedsRequest(rule))
     return "it reads the requester or the old object, which Portcullis does not know for what "
            "Kyverno generated. These objects are not restored or updated until their trigger is";
   const std::string_view ns = GenerateLabel(object, "trigger-kind") == "Namespace"
@@ -50,20 +53,40 @@ bool KyvernoRegenerates(const Kyverno& kyverno, const TriggerRule& rule) {
          (rule.synchronizes || (rule.is_cel() && rule.on_existing));
 }
 
+// Returns true if the rule can generate claims, volumes or Namespaces. If `has_passwords` is true,
+// Secrets count too.
+bool MayGenerateData(const TriggerRule& rule, bool has_passwords) {
+  return std::ranges::any_of(rule.generated_kinds, [&](const background::GeneratedKind& one) {
+    return one.Matches("", one.kind) &&
+           (one.kind == "*" || analysis::IsIrreplaceableKind(one.kind, has_passwords));
+  });
+}
+
 // Returns true if Kyverno could destroy the data in PersistentVolumeClaims, PersistentVolumes or
 // Namespaces that the rule generates. It deletes and recreates the objects of a synchronized
 // GeneratingPolicy every hour (pkg/policy/gpol.go). KyvernoRegenerates covers generated passwords.
 bool KyvernoDeletesData(const TriggerRule& rule) {
-  const auto may_have_data = [](const background::GeneratedKind& one) {
-    return one.Matches("", one.kind) &&
-           (one.kind == "*" || analysis::IsIrreplaceableKind(one.kind, /*has_password=*/false));
-  };
-  return rule.is_cel() && rule.synchronizes &&
-         std::ranges::any_of(rule.generated_kinds, may_have_data);
+  return rule.is_cel() && rule.synchronizes && MayGenerateData(rule, /*has_passwords=*/false);
+}
+
+// Reports a rule under which Portcullis cannot tell which of the triggers from Kyverno's time share
+// an object with data. `object` describes one such object, or is empty.
+void NoteUnknownSharing(const TriggerRule& rule, const std::string& object, Findings& findings) {
+  if (!rule.FollowsStoredTriggers() || !NeedsRequest(rule) ||
+      rule.with_trigger != analysis::Deletes::kAlways || !MayGenerateData(rule, rule.is_random))
+    return;
+  findings.Attention(
+      "not-synchronized", rule.policy->Describe(),
+      "it reads the requester or the old object, and can generate claims, volumes, Namespaces or "
+      "passwords. If several triggers share such an object, it is deleted with the trigger in its "
+      "labels, even if a trigger from before the cut-over still wants it. That risk lasts until "
+      "the remaining trigger's next request that the rule matches, such as an update",
+      object);
 }
 
 using GeneratedVisitor =
-    std::function<void(const TriggerRule& rule, const Value& object, std::string description)>;
+    std::function<void(const TriggerRule& rule, const Value& object,
+                       const background::ApiResource& resource, std::string description)>;
 
 // Visits the generated objects of all loaded rules.
 void ForEachGenerated(const Survey& survey, const GeneratedVisitor& visit,
@@ -81,7 +104,7 @@ void ForEachGenerated(const Survey& survey, const GeneratedVisitor& visit,
                                             std::string(MetadataField(object, "namespace")),
                                             NameOf(object),
                                             {}};
-          if (rule != rules.end()) visit(*rule, object, subject.Describe());
+          if (rule != rules.end()) visit(*rule, object, *resource, subject.Describe());
           return true;
         });
     if (!listed.ok()) unreadable(listed.error());
@@ -165,14 +188,19 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
   if (!writers.generate || std::ranges::none_of(rules, is_followed)) return;
   for (const TriggerRule& rule : rules) {
     NoteRegeneration(survey.kyverno, rule, {}, findings);
+    NoteUnknownSharing(rule, {}, findings);
     if (const std::string_view when = WhenKyvernoKeepsEdits(rule); !when.empty())
       findings.Note("edits-undone",
                     rule.policy->Describe() + (rule.is_cel() ? "" : ", rule " + rule.name),
                     "Portcullis will undo each later edit of its objects. Kyverno keeps an edit " +
                         std::string(when));
   }
-  const auto check = [&](const TriggerRule& rule, const Value& object, std::string description) {
+  const auto check = [&](const TriggerRule& rule, const Value& object,
+                         const background::ApiResource& resource, std::string description) {
     NoteRegeneration(survey.kyverno, rule, description, findings);
+    const bool has_password = rule.is_random && GenerateLabel(object, "source-uid").empty();
+    if (resource.group.empty() && analysis::IsIrreplaceableKind(resource.kind, has_password))
+      NoteUnknownSharing(rule, description, findings);
     // The table of differences already gives a finding for the policy, and this adds the policy's
     // objects to it.
     using analysis::Deletes;
@@ -198,7 +226,8 @@ std::vector<std::string> RollbackObstacles(const Survey& survey) {
   if (std::ranges::none_of(survey.catalog().rules(), regenerates)) return out;
   ForEachGenerated(
       survey,
-      [&](const TriggerRule& rule, const Value&, const std::string& description) {
+      [&](const TriggerRule& rule, const Value&, const background::ApiResource&,
+          const std::string& description) {
         if (regenerates(rule))
           out.push_back("Kyverno can overwrite the random values or times in " + description +
                         " (" + rule.policy->Describe() + ")");
@@ -213,7 +242,8 @@ base::Result<std::vector<background::ObjectRef>> UnlabeledSources(const Survey& 
   std::map<std::pair<background::ResourcePtr, std::string>, std::set<std::string, std::less<>>>
       uids;  // by resource and namespace
   std::optional<base::Error> failure;
-  const auto add = [&](const TriggerRule& rule, const Value& object, const std::string&) {
+  const auto add = [&](const TriggerRule& rule, const Value& object, const background::ApiResource&,
+                       const std::string&) {
     const std::string_view uid = GenerateLabel(object, "source-uid");
     if (!rule.synchronizes || rule.is_cel() || uid.empty()) return;
     const background::ResourcePtr resource = survey.client.resources()->FindKind(
