@@ -76,6 +76,17 @@ switch_webhooks_on() { kubectl --namespace "$namespace" annotate leases --field-
 # A controller that is stopping may write its journal again after Helm has deleted it. Helm would then refuse the next cut-over.
 delete_journal() { kubectl --namespace "$namespace" delete secrets portcullis-journal-{0..9} --ignore-not-found; }
 
+# remove_webhooks ENGINE SELECTION...: deletes those webhook configurations, and stops the script unless it then reads that they are
+# gone. A webhook that outlives its Pods would fail each request that it matches.
+remove_webhooks() {
+  local engine=$1 kinds=validatingwebhookconfigurations,mutatingwebhookconfigurations left
+  shift
+  kubectl delete "$kinds" "$@" --ignore-not-found --timeout "${MIGRATE_TIMEOUT:-30s}" || fail "cannot delete the webhooks of $engine, so its Pods keep running"
+  sleep 3 # for requests that are under way
+  left=$(kubectl get "$kinds" "$@" --ignore-not-found --output name) || fail "cannot read the webhooks of $engine, so its Pods keep running"
+  [[ -z $left ]] || fail "$engine still has webhooks, so its Pods keep running. Find out what keeps them, and run this script again:" "${left//$'\n'/ }"
+}
+
 # observe [HELM_FLAG...]
 observe() {
   require observe
@@ -83,8 +94,7 @@ observe() {
   if has_controllers; then
     kubectl --namespace "$namespace" annotate lease portcullis portcullis/webhooks=off --overwrite
     kubectl wait validatingwebhookconfiguration/portcullis --for delete --timeout 20s || true
-    kubectl delete validatingwebhookconfigurations,mutatingwebhookconfigurations portcullis --ignore-not-found
-    sleep 2 # for requests that are under way
+    remove_webhooks Portcullis portcullis
   fi
   if is_in_git; then
     remove_guard
@@ -161,12 +171,15 @@ stop_kyverno() {
   for entry in "${kyverno_admission[@]}" ${kyverno_controllers[@]+"${kyverno_controllers[@]}"}; do
     kubectl --namespace "$kyverno_namespace" annotate "deployment/${entry%=*}" "portcullis/replicas=${entry#*=}" --overwrite
   done
-  kubectl delete validatingwebhookconfigurations,mutatingwebhookconfigurations --selector webhook.kyverno.io/managed-by --ignore-not-found
-  sleep 3 # for requests that are under way
-
+  remove_webhooks Kyverno --selector webhook.kyverno.io/managed-by
   kubectl --namespace "$kyverno_namespace" scale "${kyverno_deployments[@]}" --replicas 0
   await start-controllers
 }
+
+# The operator's preferences must not change what a command does. With a kuberc, for example, `kubectl delete` can ask first, and succeed
+# without deleting. Settings that select or reach the cluster or the chart stay, such as KUBECONFIG, HELM_DRIVER and HELM_PLUGINS.
+export KUBERC=off
+unset HELM_COLOR HELM_DEBUG HELM_MAX_HISTORY HELM_NAMESPACE
 
 # All three programs must use one cluster and user, also if somebody switches the context meanwhile.
 unset "${!HELM_KUBE@}"

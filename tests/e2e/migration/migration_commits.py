@@ -117,6 +117,7 @@ def test_commits():
     record = helm_record("pol", "default", "sec", manifest=yaml.safe_dump_all([PULL_SECRET, DEFINITION]))
     site.put(record)
     with Runner(site, helm, plan) as runner:
+        runner.adopt_preferences()
         runner.environment["KYVERNO_SYNC_SUSPENDED"] = "yes"
         site.migrate("plan", "-o", plan, "-n", "gate", "--chart", CHART, "--image", "portcullis")
         told = dangers()

@@ -8,6 +8,7 @@ import pathlib
 import random
 import re
 import shlex
+import shutil
 import sys
 import urllib.parse
 
@@ -75,6 +76,17 @@ def admission_container():
     return site.get(KYVERNO.deployment("admission"))["spec"]["template"]["spec"]["containers"][1]
 
 
+def keeps_pods_while_webhooks_stay(script, engine, deployment):
+    """Runs the script with a kubectl that reports the deletion of webhooks as done, but deletes none."""
+    kubectl = shutil.which("kubectl", path=site.kubectl.environment["PATH"])
+    before = site.get(deployment)["spec"]
+    runner.write_tool("kubectl", f'[[ $* == *"delete validatingwebhook"* ]] || exec {kubectl} "$@"')
+    status, text, _ = runner.script(script)
+    runner.write_counted_tool("kubectl", kubectl)
+    check(f"{script} stops", status != 0 and f"{engine} still has webhooks" in text, text[-2500:])
+    check("and leaves the Pods alone", site.get(deployment).get("spec") == before, site.get(deployment))
+
+
 def test_gates():
     runner.is_refused("cut-over.sh", "run observe.sh")
     runner.is_refused("uninstall.sh", "is not scaled to 0")
@@ -117,7 +129,11 @@ def test_gates():
     runner.simulation.stuck = {"portcullis"}
     runner.is_refused("cut-over.sh", "is not rolled out")
     runner.simulation.stuck = set()
-    runner.succeeds("cut-over.sh", "portcullis", "portcullis")
+    keeps_pods_while_webhooks_stay("cut-over.sh", "Kyverno", KYVERNO.deployment("admission"))
+    text = runner.succeeds("cut-over.sh", "portcullis", "portcullis")
+    check("Helm prints no values", "COMPUTED VALUES" not in text, text[-2500:])
+    first = thing("Secret", "sh.helm.release.v1.portcullis.v1", "gate")
+    check("and keeps its history", site.get(first))
     runner.is_refused("observe.sh", "no available Pod")
     write_plan()  # Kyverno's Deployments now have no replicas
     site.put(CLAIMS)
@@ -150,6 +166,9 @@ def test_gates():
         '--patch=[{"op": "remove", "path": "/spec/rules/0/generate/synchronize"}]',
     )
     runner.simulation.stuck = set()
+    site.put(thing("MutatingWebhookConfiguration", "portcullis", version=stage.ADM))
+    controllers = thing("Deployment", "portcullis-controllers", "gate", "apps/v1")
+    keeps_pods_while_webhooks_stay("rollback.sh", "Portcullis", controllers)
     runner.write_tool("helm", "exit 1")
     unreadable = runner.write_tool(
         "unreadable", f'[[ $1 == triggers ]] || exec {shlex.quote(str(stage.BINARY))} "$@"\nexit 2'
@@ -216,7 +235,7 @@ echo >> asked""",
 def test_interruptions():
     draw = random.Random(SEED)
     for name in (draw.choice(["cut-over.sh", "cut-over.sh", "rollback.sh"]) for _ in range(RUNS)):
-        runner.script(name, draw.randrange(4, 20 if name == "cut-over.sh" else 28))
+        runner.script(name, draw.randrange(4, 21 if name == "cut-over.sh" else 29))
     check_the_comparison()
 
 
@@ -307,6 +326,7 @@ with stage.api_server() as cluster:
     )
     plan = cluster.folder / "a plan"
     with Runner(site, helm, plan) as runner:
+        runner.adopt_preferences()
         write_plan()
         test_gates()
         test_interruptions()

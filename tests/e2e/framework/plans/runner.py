@@ -64,6 +64,38 @@ class Runner:
     def use_helm(self, program):
         self.write_counted_tool("helm", program)
 
+    def adopt_preferences(self):
+        """Gives the scripts an operator whose settings of kubectl and Helm would break them, if they counted."""
+        defaults = {
+            "apply": {"server-side": "true"},  # the Kubernetes manual suggests the first two
+            "delete": {"interactive": "true"},
+            "scale": {"dry-run": "server"},
+            "annotate": {"dry-run": "server"},
+            "get": {"selector": "no=match"},
+        }
+        kuberc = {
+            "apiVersion": "kubectl.config.k8s.io/v1beta1",
+            "kind": "Preference",
+            "defaults": [
+                {"command": command, "options": [{"name": name, "default": value} for name, value in options.items()]}
+                for command, options in defaults.items()
+            ],
+        }
+        (self.tools / "kuberc").write_text(json.dumps(kuberc))
+        config = json.loads(self.site.kubectl.config.read_text())
+        config["contexts"][0]["context"]["namespace"] = "elsewhere"
+        (self.tools / "kubeconfig").write_text(json.dumps(config))
+        self.environment |= {
+            "KUBERC": str(self.tools / "kuberc"),
+            "KUBECTL_KUBERC": "true",
+            "KUBECTL_APPLYSET": "true",
+            "KUBECONFIG": str(self.tools / "kubeconfig"),
+            "HELM_COLOR": "always",
+            "HELM_DEBUG": "true",
+            "HELM_MAX_HISTORY": "1",
+            "HELM_NAMESPACE": "elsewhere",
+        }
+
     def __enter__(self):
         self.simulation.start()
         self.simulation.settle()
