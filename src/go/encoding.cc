@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <limits>
 
+#include "go/base64_size.h"
+
 namespace portcullis::go {
 namespace {
 
@@ -87,7 +89,7 @@ void AppendBase64(std::string& out, std::string_view bytes, Base64 kind) {
 base::Result<std::string> Base64Decode(std::string_view text, Base64 kind) {
   const Table& table = IsUrl(kind) ? kUrlTable : kStdTable;
   std::string out;
-  out.reserve(text.size() / 4 * 3 + 2);
+  out.reserve(Base64DecodedSize(text.size()) + 2);
   std::uint32_t bits = 0;
   int have = 0;
   for (std::size_t i = 0; i < text.size();) {

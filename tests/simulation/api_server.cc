@@ -8,6 +8,7 @@
 #include "background/cluster/objects.h"
 #include "doc/accessors.h"
 #include "doc/literals.h"
+#include "go/base64_size.h"
 #include "go/encoding.h"
 #include "go/time.h"
 #include "go/url.h"
@@ -42,8 +43,9 @@ std::string KeyOf(const ApiResource& resource, std::string_view ns, std::string_
 bool IsTooLarge(const Value& object) {
   std::size_t bytes = 0;
   for (const auto& [key, value] : MapAt(object, "data").as_map())
-    bytes += value.size() / 4 * 3 - static_cast<std::size_t>(value.as_string().ends_with("=") +
-                                                             value.as_string().ends_with("=="));
+    bytes += go::Base64DecodedSize(value.size()) -
+             static_cast<std::size_t>(value.as_string().ends_with("=") +
+                                      value.as_string().ends_with("=="));
   return object.StringAt("kind") == "Secret" && bytes > kMaxSecretBytes;
 }
 

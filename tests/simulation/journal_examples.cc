@@ -10,6 +10,7 @@
 
 #include "background/cluster/objects.h"
 #include "example.h"
+#include "go/base64_size.h"
 #include "go/encoding.h"
 #include "model.h"
 
@@ -81,7 +82,8 @@ class LargeJournal : public Cluster {
   std::size_t SizeOf(int shard) {
     std::size_t bytes = 0;
     const Value data = doc::MapAt(server().Find(KeyOfShard(shard)), "data");
-    for (const auto& [key, value] : data.as_map()) bytes += value.as_string().size() / 4 * 3;
+    for (const auto& [key, value] : data.as_map())
+      bytes += go::Base64DecodedSize(value.as_string().size());
     return bytes;
   }
   // Returns the values of the Secret's stamps: the annotations with each replica's last write time.

@@ -18,6 +18,7 @@
 
 #include "background/environment.h"
 #include "background/triggers/journal/write_pace.h"
+#include "go/base64_size.h"
 
 namespace portcullis::background {
 
@@ -50,7 +51,7 @@ std::string PackEntry(std::string_view text);
 std::string UnpackEntry(std::string_view packed);
 // Returns whether a result of PackEntry would fit into an empty shard.
 inline bool FitsJournal(std::string_view packed) {
-  return packed.size() / 4 * 3 <= kJournalShardBytes;
+  return go::Base64DecodedSize(packed.size()) <= kJournalShardBytes;
 }
 
 // Returns the unpacked entries whose keys start with `prefix`. A damaged entry has an empty value.

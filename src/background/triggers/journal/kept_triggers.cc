@@ -9,6 +9,7 @@
 
 #include "background/cluster/objects.h"
 #include "background/policy_key.h"
+#include "go/base64_size.h"
 #include "json/json.h"
 #include "webhooks/route.h"
 
@@ -21,7 +22,7 @@ using doc::Value;
 // repeat it.
 std::size_t RoomFor(const std::string& packed) {
   constexpr std::size_t kKeys = 80;
-  return packed.empty() ? 0 : packed.size() / 4 * 3 + kKeys;
+  return packed.empty() ? 0 : go::Base64DecodedSize(packed.size()) + kKeys;
 }
 
 std::size_t KeptShardOf(const KeptTrigger& trigger) {

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "background/cluster/objects.h"
+#include "go/base64_size.h"
 #include "go/text.h"
 
 namespace portcullis::background {
@@ -38,7 +39,7 @@ RequestRecorder::~RequestRecorder() {
 void RequestRecorder::RecordOptional(JournalEntry entry,
                                      const std::function<void(bool is_kept)>& done) {
   Usage& usage = usage_[entry.shard];
-  const std::size_t bytes = entry.packed.size() / 4 * 3;
+  const std::size_t bytes = go::Base64DecodedSize(entry.packed.size());
   if (usage.measured.value_or(0) + usage.added + usage.unwritten + bytes > kOptionalBytes) {
     Lose(entry.summary, "it would fill more than half of a Secret of the journal");
     return done(false);
@@ -70,7 +71,7 @@ void RequestRecorder::MeasureWhatIsDue() {
           std::size_t bytes = 0;
           const doc::Value data = MapAt(answer.object, "data");
           for (const auto& [key, value] : data.as_map()) {
-            if (value.is_string()) bytes += value.as_string().size() / 4 * 3;
+            if (value.is_string()) bytes += go::Base64DecodedSize(value.as_string().size());
           }
           known.measured = bytes;
           known.added -= sent;
@@ -85,7 +86,8 @@ void RequestRecorder::Record(JournalEntry entry, bool may_hold,
     return done(false);
   }
   // If more than a whole Secret is unsent, the entry would not be written before its timeout.
-  const bool is_congested = journal_.UnsentBytes(entry.shard) / 4 * 3 > kJournalShardBytes;
+  const bool is_congested =
+      go::Base64DecodedSize(journal_.UnsentBytes(entry.shard)) > kJournalShardBytes;
   // The entry must not overtake an earlier request for the same object that waits in memory.
   if (is_congested || (may_hold && !backlogs_[entry.shard].entries.empty()))
     return done(may_hold && Hold(std::move(entry)));

@@ -9,6 +9,7 @@
 
 #include "background/cluster/objects.h"
 #include "background/triggers/journal/review_checks.h"
+#include "go/base64_size.h"
 
 namespace portcullis::background {
 namespace {
@@ -38,7 +39,7 @@ std::string WhyTooLarge(const ReviewToRecord& review, const JournalEntry& entry)
   const TriggerRule& blamed = reader == review.rules.end() ? *review.rules.front() : **reader;
   std::string out = "the request triggers " + blamed.policy->Describe() +
                     ", and could not be recorded: it has " +
-                    std::to_string(entry.packed.size() / 4 * 3 / 1024) +
+                    std::to_string(go::Base64DecodedSize(entry.packed.size()) / 1024) +
                     " KiB after compression, and the limit is " +
                     std::to_string(kJournalShardBytes / 1024) + " KiB";
   if (review.request.operation == match::Operation::kUpdate && blamed.reads_old_content)

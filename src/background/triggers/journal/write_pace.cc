@@ -7,6 +7,7 @@
 
 #include "background/cluster/objects.h"
 #include "functions/random_text.h"
+#include "go/base64_size.h"
 #include "go/text.h"
 
 namespace portcullis::background {
@@ -27,8 +28,8 @@ constexpr std::uint64_t MillisecondsFor(std::uint64_t bytes) {
 std::uint64_t StoredBytes(const doc::Value& secret) {
   std::uint64_t bytes = 0;
   for (const auto& [key, value] : MapAt(secret, "data").as_map())
-    bytes +=
-        2 * key.as_string().size() + (value.is_string() ? value.as_string().size() / 4 * 3 : 0);
+    bytes += 2 * key.as_string().size() +
+             (value.is_string() ? go::Base64DecodedSize(value.as_string().size()) : 0);
   return bytes;
 }
 

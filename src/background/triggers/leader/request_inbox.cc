@@ -14,6 +14,7 @@
 #include "background/triggers/run/recorded_update.h"
 #include "background/triggers/run/rule_life.h"
 #include "engine/review.h"
+#include "go/base64_size.h"
 #include "json/json.h"
 
 namespace portcullis::background {
@@ -153,7 +154,7 @@ void RequestInbox::OnJournalChanged(std::size_t shard, const JournalGuard::Entri
   const std::string digit = std::to_string(shard);
   bytes_[shard] = 0;
   for (const auto& [key, packed] : now) {
-    bytes_[shard] += packed.size() / 4 * 3;
+    bytes_[shard] += go::Base64DecodedSize(packed.size());
     // A removed entry may have been stored again while the watch was not running.
     if (before != nullptr && before->contains(key) && !removed_.contains(key)) continue;
     const std::string object = digit + key.substr(0, key.find('.'));
