@@ -115,6 +115,7 @@ void RunJournalExamples();
 void RunKeptExamples();
 void RunLeaderChangeExamples();
 void RunOrderExamples();
+void RunRecordingExamples();
 void RunWaitingExamples();
 
 }  // namespace portcullis::simulation

@@ -382,6 +382,7 @@ int RunExamples() {
   RunKeptExamples();
   RunLeaderChangeExamples();
   RunOrderExamples();
+  RunRecordingExamples();
   RunWaitingExamples();
   AnUpgradeChangesNoObjectAndEndsNoHold();
   ARollbackFindsTheMarksThatItWrote();

@@ -201,7 +201,16 @@ std::string_view Context::LoadEarlier(std::size_t number) {
   return {};
 }
 
+bool Context::HasFailedEntry() const {
+  return std::ranges::count(members_, Member::State::kFailed, &Member::state) != 0;
+}
+
 Answer Context::Load(std::size_t number) {
+  if (Member& asked = members_[number];
+      forbids_lookups_ && asked.state == Member::State::kWaiting && !asked.entry->is_computed()) {
+    asked.state = Member::State::kFailed;
+    asked.error = "lookups are forbidden here";
+  }
   if (members_[number].state == Member::State::kWaiting) {
     // Entries of one name are loaded in their order, and what ails one ails those behind it.
     const std::string_view earlier = LoadEarlier(number);

@@ -84,6 +84,10 @@ class Context final : public variables::Scope {
   doc::Value GivenObject(const PolicyInfo& policy);
   // What is asked for from here on, and until it is called with false, are preconditions.
   void SetInPreconditions(bool in);
+  // While lookups are forbidden, each entry other than a `variable` fails when it is asked for.
+  void ForbidLookups(bool forbids) { forbids_lookups_ = forbids; }
+  // Returns true if an entry was asked for and got no value, even if a `default` hid that.
+  bool HasFailedEntry() const;
   // A call of the API that is being made has no answer, not even that something does not exist.
   void NobodyKnows() { is_unknown_ = true; }
   // The operation is that of the request, whatever values say.
@@ -169,6 +173,7 @@ class Context final : public variables::Scope {
   Made made_request_ = Made::kNo;
   bool keeps_operation_ = false;
   bool in_preconditions_ = false;
+  bool forbids_lookups_ = false;
   bool is_unknown_ = false;
   doc::Value request_value_;
   Made made_images_ = Made::kNo;

@@ -10,6 +10,7 @@
 #include "policy/kyverno/classic/facts.h"
 #include "policy/kyverno/classic/generate.h"
 #include "policy/kyverno/classic/mutate.h"
+#include "policy/kyverno/classic/recording.h"
 #include "policy/kyverno/classic/validate.h"
 #include "policy/kyverno/classic/verify_images.h"
 
@@ -120,6 +121,7 @@ std::unique_ptr<const Rule> CompileRule(const Value& document,
   out->entries = compile.Entries(rule, out->path);
   if (decoded.preconditions) {
     out->has_preconditions = true;
+    out->has_steady_preconditions = decoded.runs_later() && HasSteadyPreconditions(rule);
     out->preconditions =
         Conditions::Compile(decoded.preconditions.value, Child(out->path, "preconditions"), arena);
   }

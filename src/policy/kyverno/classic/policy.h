@@ -135,6 +135,8 @@ struct Rule {
   std::vector<NamedExpression> cel_preconditions;
   variables::Template report_properties;
   bool has_preconditions = false;  // even empty ones
+  // The result of HasSteadyPreconditions. It is set only for generate and mutate-existing rules.
+  bool has_steady_preconditions = false;
   bool skip_background_requests = true;
   bool looks_up_objects = false;
   Reads reads;  // of an author's rule; the generated ones read the same

@@ -10,6 +10,7 @@
 #include "doc/expansion.h"
 #include "doc/path.h"
 #include "pattern/operators.h"
+#include "policy/kyverno/classic/recording.h"
 #include "policy/kyverno/classic/second_run.h"
 #include "policy/kyverno/classic/shown_checks.h"
 #include "policy/kyverno/classic/shown_variables.h"
@@ -318,7 +319,11 @@ bool PolicyRun::Matches(const Rule& rule, const Subject& subject) const {
 void PolicyRun::EvaluateRule(const Rule& rule, const Subject& subject, RuleResults& out) {
   const bool match_only = request_.reconciling != nullptr && request_.reconciling->match_only;
   // Its preconditions may need lookups.
-  if (match_only && !doc::Items(rule.computed.rule, "context").empty()) return out.push_back({});
+  if (match_only && !doc::Items(rule.computed.rule, "context").empty()) {
+    if (!IsRecordingCheck(request_) || !IsSkippedWithoutLookups(policy_, rule, context_))
+      return out.push_back({});
+    return out.push_back(RuleResult::Of(Outcome::kSkip, PreconditionsNotMet({}, request_.arena)));
+  }
   const Context::Level level(context_);
   context_.BeginRule(policy_.info, rule.name);
   context_.Register(rule.entries);

@@ -30,6 +30,13 @@ inline bool IsScopeCheck(const RequestContext& context) {
          context.reconciling->match_only;
 }
 
+// Returns true if the webhook asks which generate and mutate-existing rules need a record of the
+// request. The controllers also ask whether a rule matches, but they name the rule.
+inline bool IsRecordingCheck(const RequestContext& context) {
+  return context.purpose == Purpose::kBackground && context.reconciling != nullptr &&
+         context.reconciling->match_only && context.reconciling->rule.empty();
+}
+
 }  // namespace portcullis::policy::kyverno
 
 #endif  // PORTCULLIS_POLICY_KYVERNO_COMMON_CONTROLLER_REQUESTS_H_
