@@ -113,6 +113,7 @@ void RunDayTwoExamples();
 void RunDeletionExamples();
 void RunJournalExamples();
 void RunKeptExamples();
+void RunLargeRequestExamples();
 void RunLeaderChangeExamples();
 void RunOrderExamples();
 void RunRecordingExamples();

@@ -380,6 +380,7 @@ int RunExamples() {
   RunDeletionExamples();
   RunJournalExamples();
   RunKeptExamples();
+  RunLargeRequestExamples();
   RunLeaderChangeExamples();
   RunOrderExamples();
   RunRecordingExamples();

@@ -39,6 +39,19 @@ std::string JournalName(const RuntimeOptions& options, std::size_t shard) {
   return options.name + "-journal-" + std::to_string(shard);
 }
 
+std::string JournalPath(const RuntimeOptions& options, std::size_t shard) {
+  return kube::CollectionPath("", "v1", "secrets", options.ns) + "/" + JournalName(options, shard);
+}
+
+std::size_t DataBytesOf(const Value& secret) {
+  std::size_t bytes = 0;
+  const Value data = MapAt(secret, "data");
+  for (const auto& [key, value] : data.as_map()) {
+    if (value.is_string()) bytes += go::Base64DecodedSize(value.as_string().size());
+  }
+  return bytes;
+}
+
 std::string PackEntry(std::string_view text) { return go::Base64Encode(go::GzipCompress(text)); }
 
 std::string UnpackEntry(std::string_view packed) {
@@ -53,9 +66,7 @@ base::Result<std::map<std::string, std::string>> ReadJournal(ClusterClient& clie
                                                              std::size_t shard,
                                                              std::string_view prefix) {
   base::Arena arena;
-  PC_ASSIGN(const Value secret, client.Get(kube::CollectionPath("", "v1", "secrets", options.ns) +
-                                               "/" + JournalName(options, shard),
-                                           arena));
+  PC_ASSIGN(const Value secret, client.Get(JournalPath(options, shard), arena));
   std::map<std::string, std::string> out;
   for (const auto& [key, value] : MapAt(secret, "data").as_map()) {
     if (key.as_string().starts_with(prefix) && value.is_string())
@@ -91,6 +102,24 @@ void JournalWriter::Set(std::size_t shard, const std::string& key, std::string p
   Flush(shard);
 }
 
+void JournalWriter::SetLarge(std::size_t shard, std::map<std::string, std::string> entries,
+                             Done done) {
+  if (const auto unseen = env_.unseen_writes.lock()) {
+    for (const auto& [key, packed] : entries) unseen->Begin(shard, key, packed);
+  }
+  std::deque<Batch>& next = shards_[shard].next;
+  if (next.empty()) next.emplace_back();
+  next.back().large = {std::move(entries), std::move(done)};
+  Flush(shard);
+}
+
+void JournalWriter::FinishLarge(std::size_t shard, const LargeEntries& large, bool is_stored,
+                                std::string_view version) {
+  if (large.entries.empty()) return;
+  if (const auto unseen = env_.unseen_writes.lock()) unseen->End(shard, large.entries, version);
+  large.done(is_stored);
+}
+
 std::size_t JournalWriter::UnsentBytes(std::size_t shard) const {
   std::size_t bytes = 0;
   for (const Batch& batch : shards_[shard].next) bytes += batch.bytes;
@@ -121,6 +150,8 @@ void JournalWriter::Send(std::size_t shard, bool creates) {
     if (!creates || !packed.empty())
       data.Set(key, packed.empty() ? Value() : Value::String(packed));
   }
+  for (const auto& [key, packed] : shards_[shard].sent.large.entries)
+    data.Set(key, Value::String(packed));
   const std::string name = JournalName(env_, shard);
   const std::string path = kube::CollectionPath("", "v1", "secrets", env_.ns);
   const std::string now = std::to_string(NowSeconds());
@@ -144,6 +175,7 @@ void JournalWriter::Send(std::size_t shard, bool creates) {
     shards_[shard].call = 0;
     if (const auto unseen = env_.unseen_writes.lock()) unseen->End(shard, sent.entries, version);
     for (const Done& done : sent.waiting) done(is_stored);
+    FinishLarge(shard, sent.large, is_stored, version);
     Flush(shard);
   };
   // Helm deletes the journal when the controllers are disabled, before their Pods stop. It would
@@ -156,6 +188,12 @@ void JournalWriter::Send(std::size_t shard, bool creates) {
   };
   const auto on_answer = [=, this](const kube::ApiAnswer& answer) {
     shards_[shard].is_full = IsTooLarge(answer);
+    if (Batch& sent = shards_[shard].sent;
+        shards_[shard].is_full && !sent.large.entries.empty() && !sent.entries.empty()) {
+      const LargeEntries large = std::exchange(sent.large, {});
+      Send(shard, creates);
+      return FinishLarge(shard, large, /*is_stored=*/false, {});
+    }
     if (creates && answer.is_conflict()) return Send(shard, /*creates=*/false);
     if (answer.ok()) {
       shards_[shard].pace.Count(answer.object, uv_now(env_.loop()));

@@ -45,6 +45,10 @@ inline constexpr std::size_t kJournalShardBytes = std::size_t{1000} << 10;
 std::size_t ShardOf(std::span<const std::size_t> shards, std::string_view digest, bool is_tenant);
 // Returns the name of the shard's Secret, such as "portcullis-journal-3".
 std::string JournalName(const RuntimeOptions& options, std::size_t shard);
+// Returns the path of the shard's Secret in the API.
+std::string JournalPath(const RuntimeOptions& options, std::size_t shard);
+// Returns how many bytes the entries of a shard's Secret take.
+std::size_t DataBytesOf(const doc::Value& secret);
 // Returns `text` as the Secret stores it: compressed with gzip, then encoded in base64.
 std::string PackEntry(std::string_view text);
 // Undoes PackEntry. Returns an empty string for a damaged entry.
@@ -79,19 +83,31 @@ class JournalWriter {
   // Sets the entry to `packed`, a result of PackEntry, or removes it if `packed` is empty. `done`
   // runs later, never during this call. The caller must retry a failed write.
   void Set(std::size_t shard, const std::string& key, std::string packed, Done done);
+  // Sets large entries, which share one result. They join the patch of the other changes without
+  // counting towards its limit, so that no change waits for an extra turn. If that patch is too
+  // large, they fail, and the other changes are sent again at once. Wait for `done` before the next
+  // call for the same shard.
+  void SetLarge(std::size_t shard, std::map<std::string, std::string> entries, Done done);
   // Returns true if the API server has rejected the shard's last write as too large.
   bool IsFull(std::size_t shard) const { return shards_[shard].is_full; }
   // Returns the size of the shard's entries that have not been sent yet, as PackEntry encodes them.
+  // Those from SetLarge do not count.
   std::size_t UnsentBytes(std::size_t shard) const;
   // Returns true while a change waits for its turn, or for the API server's answer.
   bool IsWriting() const;
 
  private:
+  // The arguments of a call of SetLarge.
+  struct LargeEntries {
+    std::map<std::string, std::string> entries;
+    Done done;
+  };
   // The changes of one patch, and the callbacks that wait for it.
   struct Batch {
     std::map<std::string, std::string> entries;
     std::vector<Done> waiting;
     std::size_t bytes = 0;
+    LargeEntries large;
   };
   struct Shard {
     std::deque<Batch> next;
@@ -108,6 +124,10 @@ class JournalWriter {
   void Flush(std::size_t shard);
   // Sends Shard::sent as a patch or, if `creates` is true, as a new Secret.
   void Send(std::size_t shard, bool creates);
+  // Reports the result of a patch for its large entries, if it has any. `version` is the Secret's
+  // new resourceVersion, and is empty after a failure.
+  void FinishLarge(std::size_t shard, const LargeEntries& large, bool is_stored,
+                   std::string_view version);
 
   Environment& env_;
   std::array<Shard, kJournalShards> shards_;

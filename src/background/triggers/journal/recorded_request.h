@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <span>
 #include <string>
+#include <string_view>
 
 #include "background/evaluator.h"
 #include "background/triggers/model/timed_decisions.h"
@@ -39,6 +40,9 @@ struct JournalEntry {
   std::string packed;
   // The summary is empty for an excluded user, whose request starts no rule in any case.
   RequestSummary summary;
+
+  // Returns the OBJECT_DIGEST of the key.
+  std::string_view object() const { return std::string_view(key).substr(0, key.find('.')); }
 };
 
 // Returns a copy of the request in `arena`, as the leader will read it from the journal. It always

@@ -6,7 +6,9 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "background/cluster/objects.h"
@@ -26,6 +28,7 @@ constexpr std::size_t kOptionalBytes = kJournalShardBytes / 2;
 RequestRecorder::RequestRecorder(Environment& env)
     : env_(env),
       journal_(env),
+      large_(env, journal_),
       retry_(env.loop(),
              [this] {
                for (auto& [shard, backlog] : backlogs_) Retry(backlog);
@@ -62,18 +65,12 @@ void RequestRecorder::MeasureWhatIsDue() {
         !usage.measured || usage.added > kMostUnmeasured || *usage.measured > kOptionalBytes / 2;
     if (!is_due || usage.call != 0) continue;
     usage.call = env_.client.api().Send(
-        {.target =
-             kube::CollectionPath("", "v1", "secrets", env_.ns) + "/" + JournalName(env_, shard)},
+        {.target = JournalPath(env_, shard)},
         [this, &known = usage, sent = usage.added](const kube::ApiAnswer& answer) {
           known.call = 0;
           measure_.StartWithin(kWhileFilled);
           if (!answer.ok() && !answer.is_absent()) return;
-          std::size_t bytes = 0;
-          const doc::Value data = MapAt(answer.object, "data");
-          for (const auto& [key, value] : data.as_map()) {
-            if (value.is_string()) bytes += go::Base64DecodedSize(value.as_string().size());
-          }
-          known.measured = bytes;
+          known.measured = DataBytesOf(answer.object);
           known.added -= sent;
         });
   }
@@ -86,14 +83,26 @@ void RequestRecorder::Record(JournalEntry entry, bool may_hold,
     return done(false);
   }
   // If more than a whole Secret is unsent, the entry would not be written before its timeout.
-  const bool is_congested =
-      go::Base64DecodedSize(journal_.UnsentBytes(entry.shard)) > kJournalShardBytes;
-  // The entry must not overtake an earlier request for the same object that waits in memory.
-  if (is_congested || (may_hold && !backlogs_[entry.shard].entries.empty()))
+  const std::size_t unsent = journal_.UnsentBytes(entry.shard) + large_.WaitingBytesLike(entry);
+  const bool is_congested = go::Base64DecodedSize(unsent) > kJournalShardBytes;
+  if (is_congested || (may_hold && backlogs_[entry.shard].Precedes(entry)))
     return done(may_hold && Hold(std::move(entry)));
-  journal_.Set(entry.shard, entry.key, entry.packed, [this, entry, may_hold, done](bool is_stored) {
+  Write(entry, may_hold, [this, entry, may_hold, done](bool is_stored) {
     done(is_stored || (may_hold && Hold(entry)));
   });
+}
+
+bool RequestRecorder::Backlog::Precedes(const JournalEntry& entry) const {
+  if (entries.empty()) return false;
+  // If only small entries wait, the journal is full or unavailable. Large ones may just lack room,
+  // which is no reason for a small entry about another object to wait.
+  return IsLarge(entry) || std::ranges::none_of(entries, IsLarge) ||
+         std::ranges::find(entries, entry.object(), &JournalEntry::object) != entries.end();
+}
+
+void RequestRecorder::Write(const JournalEntry& entry, bool may_hold, JournalWriter::Done done) {
+  if (large_.Takes(entry)) return large_.Add(entry, may_hold, std::move(done));
+  journal_.Set(entry.shard, entry.key, entry.packed, std::move(done));
 }
 
 std::size_t RequestRecorder::held() const {
@@ -103,6 +112,7 @@ std::size_t RequestRecorder::held() const {
 }
 
 void RequestRecorder::Abandon() {
+  large_.Abandon();
   for (auto& [shard, backlog] : backlogs_) {
     for (const JournalEntry& entry : std::exchange(backlog, {}).entries)
       Lose(entry.summary, "the replica stopped before the journal could take it");
@@ -116,7 +126,11 @@ bool RequestRecorder::Hold(JournalEntry entry) {
     return false;
   }
   backlog.bytes += entry.packed.size();
-  backlog.entries.push_back(std::move(entry));
+  // A later entry about the object may have come here while this one was being written.
+  const auto later = std::ranges::find_if(backlog.entries, [&](const JournalEntry& other) {
+    return other.object() == entry.object() && other.key > entry.key;
+  });
+  backlog.entries.insert(later, std::move(entry));
   retry_.StartWithin(kBacklogRetryMilliseconds);
   return true;
 }
@@ -134,14 +148,23 @@ void RequestRecorder::Lose(const RequestSummary& request, const std::string& why
 
 void RequestRecorder::Retry(Backlog& backlog) {
   if (backlog.writing != 0) return;
-  std::size_t bytes = 0;
+  // Large and small entries each get a batch, so that the small ones need not wait for room.
+  std::size_t large_bytes = 0;
+  std::size_t small_bytes = 0;
+  std::set<std::string_view> postponed_objects;
   for (const JournalEntry& entry : backlog.entries) {
+    if (postponed_objects.contains(entry.object())) continue;
+    std::size_t& bytes = IsLarge(entry) ? large_bytes : small_bytes;
+    const bool is_first = bytes == 0;
     bytes += entry.packed.size();
-    if (backlog.writing != 0 && bytes > JournalWriter::kMaxBatchBytes) break;
+    if (!is_first && bytes > JournalWriter::kMaxBatchBytes) {
+      postponed_objects.insert(entry.object());
+      continue;
+    }
     ++backlog.writing;
-    journal_.Set(
-        entry.shard, entry.key, entry.packed,
-        [this, &backlog, key = entry.key](bool is_stored) { OnRetried(backlog, key, is_stored); });
+    Write(entry, /*may_hold=*/true, [this, &backlog, key = entry.key](bool is_stored) {
+      OnRetried(backlog, key, is_stored);
+    });
   }
 }
 
@@ -151,10 +174,12 @@ void RequestRecorder::OnRetried(Backlog& backlog, const std::string& key, bool i
   if (is_stored) {
     backlog.bytes -= entry->packed.size();
     backlog.entries.erase(entry);
-  } else if (entry->packed.size() > JournalWriter::kMaxBatchBytes) {
-    // A large entry needs a nearly empty journal, so it moves to the back and does not block the
-    // others.
-    std::rotate(entry, entry + 1, backlog.entries.end());
+  } else if (IsLarge(*entry)) {
+    // The entry may need a nearly empty Secret, so all entries about its object move to the back
+    // and do not block the others.
+    const std::string object(entry->object());
+    std::ranges::stable_partition(
+        backlog.entries, [&](const JournalEntry& other) { return other.object() != object; });
   }
   if (--backlog.writing != 0) return;
   is_stored ? Retry(backlog) : retry_.StartWithin(kBacklogRetryMilliseconds);

@@ -14,6 +14,7 @@
 #include <string>
 
 #include "background/triggers/journal/journal.h"
+#include "background/triggers/journal/large_entry_queue.h"
 #include "background/triggers/journal/recorded_request.h"
 
 namespace portcullis::background {
@@ -35,7 +36,7 @@ class RequestRecorder {
   // Returns how many entries wait in memory.
   std::size_t held() const;
   // Returns true if no entry waits in memory or is being written.
-  bool IsIdle() const { return held() == 0 && !journal_.IsWriting(); }
+  bool IsIdle() const { return held() == 0 && large_.IsIdle() && !journal_.IsWriting(); }
   // Drops the entries that wait in memory, and logs and counts them as lost. Call it at shutdown.
   void Abandon();
   // Logs and counts a request that is admitted but starts no rule, which raises an alert.
@@ -45,10 +46,14 @@ class RequestRecorder {
  private:
   // The entries that wait in memory for one Secret.
   struct Backlog {
-    std::deque<JournalEntry> entries;  // oldest first
+    // The entries about one object are in the order of their keys.
+    std::deque<JournalEntry> entries;
     std::size_t bytes = 0;
-    // How many entries at the front are being written.
+    // How many entries are being written.
     std::size_t writing = 0;
+
+    // Returns true if a new entry must join these entries instead of being written first.
+    bool Precedes(const JournalEntry& entry) const;
   };
 
   // How many bytes of one Secret are in use.
@@ -64,6 +69,8 @@ class RequestRecorder {
 
   // Reads the size of each Secret whose Usage is unknown or may be out of date.
   void MeasureWhatIsDue();
+  // Makes one attempt to store the entry. `done` runs later, never during this call.
+  void Write(const JournalEntry& entry, bool may_hold, JournalWriter::Done done);
   // Keeps the entry in memory for a retry. Drops it and returns false if too many entries wait.
   bool Hold(JournalEntry entry);
   void Retry(Backlog& backlog);
@@ -74,6 +81,7 @@ class RequestRecorder {
   std::map<std::size_t, Backlog> backlogs_;
   std::map<std::size_t, Usage> usage_;
   JournalWriter journal_;
+  LargeEntryQueue large_;
   net::Timer retry_;
   net::Timer measure_;
 };

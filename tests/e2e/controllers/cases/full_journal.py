@@ -71,6 +71,43 @@ def test_a_replica_holds_requests_up_to_its_limit(site, ns):
     check("the other two are counted", webhook.metric(DROPPED) == 2)
 
 
+def test_large_requests_leave_room_for_small_ones(site, ns):
+    """No leader runs, so each request stays in the one Secret of namespaced policies."""
+    webhook = site.replica(ALL, "--controllers-role=webhook")
+    site.enact(namespaced(generates("p", ns, V1, DELETED_SECRETS, synchronize=False), ns))
+    delete_secret(site, "first", ns, 600_000)
+    second = thing("Secret", "second", ns, data={"k": noise(20_000)})
+    site.put(second)
+    check("a large request is rejected", "could not be recorded" in site.remove(second).message)
+    await_failure(webhook, "write a large request to the Secret portcullis-journal-7", "half full")
+    delete_secret(site, "small", ns, 1)
+    site.replica(ALL, "--controllers-role=worker", asked=False)
+    names = ["first", "second", "small"]
+    becomes("the admitted requests run", lambda: generated(site, ns, names), ["first", "small"])
+    check("the large request passes once there is room", site.remove(second).allowed)
+    becomes("and runs", lambda: generated(site, ns, names), names)
+
+
+def test_a_full_journal_does_not_reject_what_a_rule_skips(site, ns):
+    """The deletion of a collection gets its name only when it is recorded, so it is never skipped."""
+    rule = {
+        "context": [{"name": "found", "configMap": {"name": "source", "namespace": ns}}],
+        "preconditions": {"all": [{"key": "{{request.name || ''}}", "operator": "Equals", "value": "wanted"}]},
+    }
+    skipped, wanted = (thing("Secret", name, ns) for name in ("skipped", "wanted"))
+    site.put(thing("ConfigMap", "source", ns, data=V1), skipped, wanted)
+    fill_journal(site)
+    site.replica(ALL, "--controllers-role=webhook")
+    site.enact(generates("p", ns, {"v": "{{found.data.v}}"}, DELETED_SECRETS, rule, synchronize=False))
+    check("a skipped request is admitted", site.remove(skipped).allowed)
+    check("a wanted one needs the journal", "could not be recorded" in site.remove(wanted).message)
+    for shard in REQUEST_SHARDS:
+        site.patch(shard, {"data": {"filler": None}})
+    assert site.api.req("DELETE", f"/api/v1/namespaces/{ns}/secrets")[0] == 200
+    site.replica(ALL, "--controllers-role=worker", asked=False)
+    becomes("the rule runs for the collection", lambda: generated(site, ns, ["skipped", "wanted"]), ["wanted"])
+
+
 def test_a_pause_drops_only_optional_records(site, ns):
     replica = start(site)
     site.enact(generates("p", ns, V1, DELETED_SECRETS), generates("password", ns, RANDOM))
