@@ -30,8 +30,9 @@ struct ProgramRun {
 };
 
 // Runs a program and waits for it. `words` begins with the program's name, which is looked up in
-// PATH. `environment` holds additional NAME=VALUE entries. Returns an error only if the program did
-// not start, with the code kNotFound if it does not exist.
+// PATH. `environment` holds additional NAME=VALUE entries. Returns an error if the program did not
+// start, with the code kNotFound if it does not exist. It is also an error if the program's output
+// or status cannot be read, which happens if this process ignores SIGCHLD.
 Result<ProgramRun> RunProgram(const std::vector<std::string>& words,
                               std::vector<std::string> environment = {},
                               const ProgramOptions& options = {});

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <csignal>
 
 namespace portcullis::base {
 namespace {
@@ -23,6 +24,14 @@ TEST(RunProgram, WaitsForAProgramThatHasClosedItsOutputs) {
   ASSERT_TRUE(run.ok());
   EXPECT_EQ(run->exit_status, 3);
   EXPECT_EQ(run->output, "a\n");
+}
+
+TEST(RunProgram, FailsIfTheStatusCannotBeReadAndLeavesSignalsAlone) {
+  const auto before = std::signal(SIGCHLD, SIG_IGN);
+  const auto run = RunProgram({"sh", "-c", "exit 3"});
+  EXPECT_EQ(std::signal(SIGCHLD, before), SIG_IGN);
+  ASSERT_FALSE(run.ok());
+  EXPECT_TRUE(run.error().message.starts_with("cannot read the exit status of sh"));
 }
 
 }  // namespace

@@ -92,6 +92,8 @@ base::Result<void> FetchGitSources(Args& args, project::GitSources& sources) {
 int Main(int argc, char** argv) {
   EndOnSignalsAsProcessOne();
   HoldStandardStreams();
+  // If the caller ignores this signal, the system discards the exit statuses of Git and Helm.
+  std::signal(SIGCHLD, SIG_DFL);
   base::RememberReadFiles(true);
   Args args = ParseArgs(argc, argv, DeclareProgram);
   if (args.run == RunServe) base::RememberReadFiles(false);

@@ -66,7 +66,7 @@ class Expander {
       Add(path.substr(0, path.size() - 4));
     } else if (IsGlob(path)) {
       AddGlob(path);
-    } else {
+    } else if (!FailIfUnreadable(path, error)) {
       FailMissing(path);
     }
   }
@@ -86,6 +86,17 @@ class Expander {
     error.span.file = path;
     error.hint = std::move(hint);
     diagnostics_.push_back({Severity::kError, std::move(error)});
+  }
+
+  // Reports a failed call about `path`, unless it only says that nothing is there. Returns true if
+  // it reported one. The path may be a directory of manifests, which must not vanish from the run.
+  bool FailIfUnreadable(const fs::path& path, const std::error_code& error) {
+    if (!error || error == std::errc::no_such_file_or_directory ||
+        error == std::errc::not_a_directory || error == std::errc::too_many_symbolic_link_levels)
+      return false;
+    ++found_;
+    Fail(path.string(), base::ErrorCode::kIo, "open " + path.string() + ": " + error.message());
+    return true;
   }
 
   void FailMissing(const std::string& path) {
@@ -120,13 +131,18 @@ class Expander {
     std::error_code error;
     // `./deploy/web.yaml` is called as everybody else calls it.
     const std::string prefix = folder == "." ? "" : (folder / "").string();
-    const std::string canonical = (fs::weakly_canonical(folder, error) / "").string();
+    const fs::path resolved = fs::weakly_canonical(folder, error);
+    const std::string canonical = ((error ? folder : resolved) / "").string();
     for (const std::string& name : SortedNames(folder, &error)) {
       if (AddPlainFile(prefix + name, canonical + name)) continue;
       const fs::path entry = prefix + name;
       std::error_code status_error;
       const fs::file_status status = fs::status(entry, status_error);
-      if (!fs::is_directory(status) && !IsSearchedFor(entry.string())) continue;
+      if (!fs::is_directory(status) && !IsSearchedFor(entry.string())) {
+        if (status_error && !LeavesOut(entry, fs::file_status(fs::file_type::directory)))
+          FailIfUnreadable(entry, status_error);
+        continue;
+      }
       if (LeavesOut(entry, status)) continue;
       if (fs::is_directory(status)) {
         if (depth < kMaxFolderDepth) AddFolder(entry, depth + 1);
@@ -278,6 +294,8 @@ class Expander {
         AddFolder(at, depth);
       } else if (fs::exists(status)) {
         AddFile(at.string(), status, searches_);
+      } else {
+        FailIfUnreadable(at, error);
       }
       return;
     }
@@ -295,17 +313,19 @@ class Expander {
       const fs::file_status status = fs::status(path, status_error);
       const bool is_folder = fs::is_directory(status);
       if (LeavesOut(path, status)) continue;
+      const bool matches = any_depth || ::fnmatch(segment.c_str(), name.c_str(), FNM_NOESCAPE) == 0;
+      if (!matches || FailIfUnreadable(path, status_error)) continue;
       if (any_depth) {
-        if (is_folder && depth < kMaxFolderDepth && !fs::is_symlink(path)) {
+        if (is_folder && depth < kMaxFolderDepth && !fs::is_symlink(path, status_error)) {
           WalkGlob(path, segments, next, depth + 1);
         } else if (next + 1 == segments.size() && IsSearchedFor(path.string())) {
           AddFile(path.string(), status, true);
         }
-      } else if ((is_folder || next + 1 == segments.size()) &&
-                 ::fnmatch(segment.c_str(), name.c_str(), FNM_NOESCAPE) == 0) {
+      } else if (is_folder || next + 1 == segments.size()) {
         WalkGlob(path, segments, next + 1, depth);
       }
     }
+    FailIfUnreadable(at.empty() ? "." : at, error);
   }
 
   Diagnostics& diagnostics_;

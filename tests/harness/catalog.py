@@ -25,6 +25,7 @@ EXTRA = {
     "diff_agreement_test",
     "diff_since_test",
     "environments_test",
+    "failed_calls_test",
     "failed_runs_test",
     "generated_repositories_test",
     "gitops_random_test",
