@@ -69,6 +69,7 @@ class Run {
         defaulted_(request.object) {
     Configure(context_, options);
     if (options.object_is_input && providers_.kyverno != nullptr) providers_.kyverno = &before_;
+    context_.admits_new_manifest = options.object_is_input && !IsExported(options.manifest);
     verdict_.want_rows = options.rows;
     arena.set_limit(context_.arena_limit);
     asks_all_ = options.silences != nullptr && options.silences->AsksAll(request_);
@@ -176,6 +177,7 @@ class Run {
     if (!IsWanted(policy::Phase::kFollowUp)) return;
     if (std::ranges::any_of(set_.families(), follows_up)) UseStoredObject();
     before_.Store();
+    context_.admits_new_manifest = false;
     const std::size_t first_row = verdict_.rows.size();
     RunPhase(policy::Phase::kFollowUp);
     if (is_existing_) WithdrawSparedChanges(request_, first_row, verdict_);

@@ -512,6 +512,9 @@ void Builder::ReportUnused(const Entry& entry) {
   base::Error error(base::ErrorCode::kUnsupported,
                     KindAndName(document) + " is not a policy, and no policy reads it", "kind");
   error.hint = options_.unread_hint;
+  if (document.api_version.starts_with("admissionregistration.k8s.io/") &&
+      document.kind.ends_with("WebhookConfiguration"))
+    error.hint.insert(0, "to check it, run `portcullis webhooks check`; ");
   ReportAt(document, from_folder ? Severity::kWarning : Severity::kError, std::move(error));
 }
 

@@ -88,12 +88,14 @@ class RouteRun {
     inputs_.AddCrds(args_.crds);
     inputs_.AddNamespaces(args_.namespaces);
     inputs_.LoadUser(args_.userinfo);
-    snapshot_ = inputs_.Build();
-    inputs_.ReportFound(args_.verbose);
-    CheckConfigurations();
     input::Diagnostics problems;
     input::DocumentStream stream(input::ExpandPaths(args_.requests, &problems),
                                  {input::kKeepAll, input::Shape::kMaps});
+    for (const input::Document& document : NamespacesAmongRequests(stream))
+      inputs_.builder().Add(document, world::Given::kResource);
+    snapshot_ = inputs_.Build();
+    inputs_.ReportFound(args_.verbose);
+    CheckConfigurations();
     std::size_t seen = 0;
     sink_.Take(problems, &seen);
     const std::vector<RoutedRequest> requests =
@@ -174,13 +176,16 @@ class RouteRun {
 
   Routed Ask(const RoutedRequest& request) {
     hooks_.BeginRequest();
-    provider::Providers providers = inputs_.outlook().providers();
+    input::Document viewer;
+    viewer.file = request.span.file;
+    provider::Providers providers = inputs_.outlook().From(viewer);
     const RequestNamespaces namespaces(providers.namespaces, request, arena_);
     providers.namespaces = &namespaces;
     engine::Options options;
     options.providers = &providers;
     options.defaulting = false;
     const engine::Answer answer = engine::Evaluate(*snapshot_, request.request, options, arena_);
+    inputs_.ReportDoubts(inputs_.outlook().TakeDoubts());
     if (reads_labels_ && namespaces.guessed() &&
         told_.insert(std::string(request.request.ns)).second) {
       base::Error note(base::ErrorCode::kNotFound, "the labels of Namespace " +

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "apiserver/convert.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/fields.h"
 #include "engine/manifest.h"
@@ -199,6 +200,24 @@ class Reader {
 };
 
 }  // namespace
+
+std::vector<input::Document> NamespacesAmongRequests(input::DocumentStream& stream) {
+  std::vector<input::Document> namespaces;
+  const auto add = [&namespaces](input::Document document, const Value& object) {
+    document.root = object;
+    document.api_version = object.StringAt("apiVersion");
+    document.kind = object.StringAt("kind");
+    document.role = input::RoleOf(document.api_version, document.kind);
+    if (document.role == input::DocumentRole::kNamespace) namespaces.push_back(std::move(document));
+  };
+  for (input::Document document; stream.Next(&document);) {
+    add(document, document.root);
+    if (!document.root.StringAt("kind").ends_with("List")) continue;
+    for (const Value& item : doc::Items(document.root, "items")) add(document, item);
+  }
+  stream.Rewind();
+  return namespaces;
+}
 
 std::vector<RoutedRequest> ReadRoutedRequests(input::DocumentStream& stream,
                                               const engine::Snapshot& snapshot,

@@ -29,6 +29,9 @@ struct RoutedRequest {
   base::SourceSpan span;
 };
 
+// Returns the Namespaces among the manifests, and rewinds `stream`, into which they view.
+std::vector<input::Document> NamespacesAmongRequests(input::DocumentStream& stream);
+
 // What cannot be read goes to `sink`. Requests view into `stream`, `snapshot` and `arena`.
 // `user_info` is for those that say nobody; null: nobody.
 std::vector<RoutedRequest> ReadRoutedRequests(input::DocumentStream& stream,

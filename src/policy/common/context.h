@@ -142,6 +142,7 @@ class RequestContext final : public cel::EvalHost {
         types(outer.types),
         arena(outer.arena),
         purpose(outer.purpose),
+        admits_new_manifest(outer.admits_new_manifest),
         interrupt(outer.interrupt),
         explain_failures(outer.explain_failures),
         observer(outer.observer),
@@ -155,6 +156,9 @@ class RequestContext final : public cel::EvalHost {
   const schema::TypeTable* types;  // null: nothing is known about kinds
   base::Arena& arena;
   Purpose purpose = Purpose::kAdmission;
+  // True while a manifest is admitted that no cluster has stored yet, although lookups may find it
+  // among the inputs. It is false for a scan, and for the work that follows admission.
+  bool admits_new_manifest = false;
   // The budget of each policy (engine::Limits). Loops of expressions take steps from it.
   std::uint64_t policy_steps = std::numeric_limits<std::uint64_t>::max();
   std::uint64_t steps_left = std::numeric_limits<std::uint64_t>::max();

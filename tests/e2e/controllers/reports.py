@@ -11,11 +11,19 @@ from controllers.cases import (
     common,
     exempt_objects,
     many_kinds,
+    namespace_object,
     native_parameters,
     reports_and_events,
     waiting_work,
 )
 
 common.run_tests(
-    reports_and_events, cleanup_and_ttl, exempt_objects, waiting_work, many_kinds, annotated_policies, native_parameters
+    reports_and_events,
+    cleanup_and_ttl,
+    exempt_objects,
+    waiting_work,
+    many_kinds,
+    annotated_policies,
+    native_parameters,
+    namespace_object,
 )

@@ -44,6 +44,16 @@ doc::Value RequestOf(RequestContext& context, const doc::Value& object) {
   return builder.Build(context.arena);
 }
 
+// Returns true if the policy judges the creation of a Namespace, which does not exist yet. A policy
+// that is off at admission is evaluated only by scans, which see stored objects.
+bool AdmitsNewNamespace(const PolicyCommon& policy, const RequestContext& context) {
+  const match::AdmissionRequest& request = context.request;
+  return request.kind.group.empty() && request.kind.kind == "Namespace" &&
+         request.operation == match::Operation::kCreate &&
+         (context.purpose == Purpose::kAdmission ||
+          (context.admits_new_manifest && policy.admission));
+}
+
 }  // namespace
 
 doc::Value Activation::ValueOf(const Expression& expression) {
@@ -124,14 +134,10 @@ bool Activation::Resolve(std::string_view name, doc::Value& out) {
     out = request_;
   } else if (name == "namespaceObject") {
     out = doc::Value::Null();
-    if (!json && !request.ns.empty()) {
+    if (!json && !request.ns.empty() && !AdmitsNewNamespace(policy_, context_)) {
       const provider::Lookup& found = context_.RequestNamespace();
       if (found.found()) out = found.object;
-      // At admission, a Namespace that is being created does not exist yet.
-      const bool is_new = context_.purpose == Purpose::kAdmission &&
-                          request.kind.kind == "Namespace" &&
-                          request.operation == match::Operation::kCreate;
-      if (found.state == provider::Lookup::State::kUnknown && !is_new) {
+      if (found.state == provider::Lookup::State::kUnknown) {
         out = UnknownNamespace(request.ns, context_.arena);
       }
     }
