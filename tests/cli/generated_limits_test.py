@@ -9,6 +9,7 @@ from limit_samples import (
     defaults,
     flux,
     generating,
+    limit_range,
     namespace,
     placed,
     quota,
@@ -37,6 +38,23 @@ class Generated(LimitScenario):
         self.write("policy.yaml", *ANY_POD, generating("budgets", quota()))
         self.assert_named(BY_QUOTA, "web", "single")
         self.cli("apply policy.yaml -r repo --strict", 0, absent="must specify")
+
+    def test_an_invalid_limit_is_left_out_with_a_warning(self):
+        rejected = "the API server would reject the object that the rule produces"
+        for item in (
+            {"default": {"memory": "256Mi"}, "defaultRequest": {"memory": "1Gi"}},
+            {"default": {"memory": "256Mi"}, "type": "Containers"},
+            {"default": {"memory": "256MB"}},
+        ):
+            invalid = limit_range(**item)
+            self.write("written.yaml", invalid)
+            self.cli("validate written.yaml", 1)
+            self.write("policy.yaml", generating("budgets", quota()), generating("sizes", invalid))
+            self.assert_named(BY_QUOTA, "web", "single")
+            self.cli("apply policy.yaml -r repo --strict", 3, rejected)
+        negative = quota() | {"spec": {"hard": {"limits.memory": "-1"}}}
+        self.write("policy.yaml", *ANY_POD, generating("budgets", negative))
+        self.cli(f"apply {RUN}", 0, rejected)
 
     def test_a_generating_policy_counts_too(self):
         made = (

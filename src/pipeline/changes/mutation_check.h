@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "engine/manifest.h"
+#include "pipeline/session/generated_limits.h"
 #include "world/object_checks.h"
 
 namespace portcullis::pipeline {
@@ -40,6 +41,7 @@ class MutationCheck {
       }
       world::ChangedObjectCheck made = world::CheckChangedObject(produced.object, types_);
       dropped_.insert(dropped_.end(), made.dropped.begin(), made.dropped.end());
+      if (made.refusal.empty()) made.refusal = RefusalOfGeneratedLimit(produced);
       if (!made.refusal.empty()) return made.refusal;
     }
     if (row.object.is_null() || row.object.bits() == last_.bits()) return {};

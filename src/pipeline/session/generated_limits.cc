@@ -11,10 +11,13 @@
 #include "apiserver/stored.h"
 #include "doc/accessors.h"
 #include "doc/edit.h"
+#include "engine/manifest.h"
+#include "engine/validate_object.h"
 #include "policy/common/family.h"
 #include "schema/schema.h"
 #include "world/environments.h"
 #include "world/held_objects.h"
+#include "world/object_checks.h"
 
 namespace portcullis::pipeline {
 namespace {
@@ -23,13 +26,37 @@ std::string_view MetadataText(const doc::Value& object, std::string_view field) 
   return doc::MapAt(object, "metadata").StringAt(field);
 }
 
+bool IsGeneratedLimit(const policy::ProducedObject& produced) {
+  return produced.kind == policy::ProducedObject::Kind::kGenerated &&
+         world::IsLimitKind(produced.object.StringAt("apiVersion"),
+                            produced.object.StringAt("kind"));
+}
+
 }  // namespace
+
+std::string RefusalOfGeneratedLimit(const policy::ProducedObject& produced) {
+  if (!IsGeneratedLimit(produced)) return {};
+  const schema::TypeTable& types = schema::TypeTable::Builtin();
+  std::string refusal = world::CheckChangedObject(produced.object, types).refusal;
+  if (!refusal.empty()) return refusal;
+  base::Arena arena;
+  const auto request = engine::BuildRequest(produced.object, {}, {}, types, arena);
+  if (!request.ok()) return request.error().message;
+  for (const validation::FieldError& error :
+       engine::ValidateObject(*request, /*completed=*/false, types, arena).errors) {
+    // The limit may have copied a Flux variable whose value is unknown from its Namespace.
+    const doc::Value value =
+        doc::ValueAt(produced.object, doc::ParsePath(error.source).value_or({}));
+    if (!value.is_string() || value.as_string().find("${") == std::string_view::npos)
+      return error.ToString();
+  }
+  return {};
+}
 
 std::vector<policy::ProducedObject> LimitsAmong(std::span<const policy::ProducedObject> produced) {
   std::vector<policy::ProducedObject> limits;
   std::ranges::copy_if(produced, std::back_inserter(limits), [](const policy::ProducedObject& one) {
-    return one.kind == policy::ProducedObject::Kind::kGenerated &&
-           world::IsLimitKind(one.object.StringAt("apiVersion"), one.object.StringAt("kind"));
+    return IsGeneratedLimit(one) && RefusalOfGeneratedLimit(one).empty();
   });
   return limits;
 }

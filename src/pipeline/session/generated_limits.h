@@ -31,7 +31,11 @@ struct GeneratedLimit {
   std::string file;
 };
 
-// Returns the limits among the objects that the policies have produced for one request.
+// Returns why the API server's validation would reject the object, if it is a generated limit.
+// Otherwise it returns an empty string.
+std::string RefusalOfGeneratedLimit(const policy::ProducedObject& produced);
+
+// Returns the valid limits among the objects that the policies have produced for one request.
 std::vector<policy::ProducedObject> LimitsAmong(std::span<const policy::ProducedObject> produced);
 
 // Holds the generated limits of all Namespaces. Fill it on one thread, and then share it as const.
