@@ -179,9 +179,10 @@ std::string Excuses::ReasonFor(const Finding& finding, const doc::Value& object,
   if (!finding.is_detail) ++findings_;
   if (!finding.is_detail && finding.is_error) ++errors_;
   const Observation observed{
-      .id = id, .releases = deployers_.of_form, .is_release_gone = [this](const Identity& entry) {
-        return IsReleaseGone(entry);
-      }};
+      .id = id,
+      .releases = deployers_.of_form,
+      .is_release_gone = [this](const Identity& entry) { return IsReleaseGone(entry); },
+      .former_digests = finding.former_digests};
   const Match match = old_->Observe(*comparison_, observed, old);
   if (match != Match::kNew) return Conclude(match, id, {});
   std::vector<std::string> others = comparison_->OtherSources(id);

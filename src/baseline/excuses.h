@@ -56,6 +56,8 @@ struct Finding {
   std::string value = {};
   bool is_detail = false;  // summaries do not count it; see project::Violation
   bool is_error = false;   // the rule could not be evaluated
+  // Returns the digests that earlier Portcullis versions gave this finding (Observation).
+  std::function<std::vector<std::string>()> former_digests = {};
 };
 
 class Excuses : private Coverage {

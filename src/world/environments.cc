@@ -1,6 +1,7 @@
 #include "world/environments.h"
 
 #include <algorithm>
+#include <array>
 
 #include "input/source_names.h"
 #include "world/content_hash.h"
@@ -29,33 +30,56 @@ bool AreOtherEnvironments(std::string_view one, std::string_view other) {
   return !one.empty() && !other.empty() && one != other;
 }
 
-// `shop-prod.yaml` is about `prod`; empty for others.
-std::string_view EnvironmentOf(std::string_view name) {
-  while (!name.empty()) {
-    const std::size_t end = name.find_first_of("-_. ");
-    const std::string_view word = name.substr(0, end);
-    if (!EnvironmentNamed(word).empty()) return word;
-    name = end == std::string_view::npos ? std::string_view() : name.substr(end + 1);
+// The name of a directory or file, split around its first word that names an environment.
+struct NameParts {
+  std::string_view word;         // empty if there is no such word
+  std::string_view environment;  // the word's usual name
+  std::string_view before;
+  std::string_view after;
+
+  std::pair<std::string_view, std::string_view> rest() const { return {before, after}; }
+  bool is_whole() const { return before.empty() && after.empty(); }
+};
+
+NameParts SplitName(std::string_view name) {
+  for (std::size_t begin = 0; begin < name.size();) {
+    const std::size_t end = std::min(name.find_first_of("-_. ", begin), name.size());
+    const std::string_view word = name.substr(begin, end - begin);
+    if (const std::string_view usual = EnvironmentNamed(word); !usual.empty())
+      return {word, usual, name.substr(0, begin), name.substr(end)};
+    begin = end + 1;
   }
   return {};
 }
 
-// The innermost environment name in a path: `apps/web/overlays/prod/all.yaml` belongs to `prod`.
-// A directory counts before the name of the file.
-std::string EnvironmentOfPath(std::string_view path) {
-  std::string_view found;
+// Returns the innermost name of an environment in a path: `apps/web/overlays/prod/all.yaml` belongs
+// to `prod`. A directory counts before the name of the file.
+NameParts DecidingName(std::string_view path) {
+  NameParts found;
   for (std::size_t slash = path.find('/'); slash != std::string_view::npos;
        slash = path.find('/')) {
-    if (const auto name = EnvironmentOf(path.substr(0, slash)); !name.empty()) found = name;
+    if (const NameParts name = SplitName(path.substr(0, slash)); !name.environment.empty())
+      found = name;
     path.remove_prefix(slash + 1);
   }
-  return std::string(found.empty() ? EnvironmentOf(path) : found);
+  return found.environment.empty() ? SplitName(path) : found;
 }
 
-// Returns the environments that two absolute paths name after they divide.
-std::pair<std::string, std::string> EnvironmentsBelowFork(std::string_view a, std::string_view b) {
+// Returns the names that may decide for this path, depending on where it divides from another.
+std::array<NameParts, 2> NamesThatClaim(std::string_view path) {
+  return {DecidingName(path), SplitName(path.substr(path.rfind('/') + 1))};
+}
+
+bool HasPair(const std::set<std::pair<std::string, std::string>>& pairs, std::string_view one,
+             std::string_view other) {
+  return AreOtherEnvironments(one, other) &&
+         pairs.contains({std::string(std::min(one, other)), std::string(std::max(one, other))});
+}
+
+// Returns what remains of two absolute paths after they divide.
+std::pair<std::string_view, std::string_view> BelowFork(std::string_view a, std::string_view b) {
   const std::size_t shared = SharedDirectoryLength(a, b);
-  return {EnvironmentOfPath(PartBelow(a, shared)), EnvironmentOfPath(PartBelow(b, shared))};
+  return {PartBelow(a, shared), PartBelow(b, shared)};
 }
 
 // Returns true if the names alone show that `viewer` lies in the directory of `file`, or below it.
@@ -84,9 +108,11 @@ FilePlacement PlacementOfFile(std::string_view viewer, std::string_view file) {
              : FilePlacement::kShared;
 }
 
-bool MayShareEnvironment(std::string_view a, std::string_view b) {
-  const auto [one, other] = EnvironmentsBelowFork(a, b);
-  return !AreOtherEnvironments(one, other);
+bool MayShareEnvironment(std::string_view a, std::string_view b, EnvironmentRules rules) {
+  const auto [one, other] = BelowFork(a, b);
+  const auto name =
+      rules == EnvironmentRules::kCurrent ? &NameParts::environment : &NameParts::word;
+  return !AreOtherEnvironments(DecidingName(one).*name, DecidingName(other).*name);
 }
 
 std::pair<std::string_view, std::string_view> Environments::Fork(std::string_view a,
@@ -110,24 +136,38 @@ void Environments::Finish() {
   std::size_t shared = first.size();
   for (const auto& [file, keys] : claims_)
     shared = std::min(shared, SharedDirectoryLength(first, AbsoluteName(file)));
-  std::map<std::string_view, std::set<std::string>> names_by_key;
+  using Claimants = std::map<std::string, std::set<std::string, std::less<>>, std::less<>>;
+  Claimants words_by_key;
+  std::map<std::pair<std::string, std::string>, Claimants> environments_by_rest;
+  const auto claim = [](const FileNames& keys, std::string_view name, Claimants& claimants,
+                        Pairs& conflicts) {
+    for (const std::string& key : keys) {
+      auto& others = claimants[key];
+      if (others.contains(name)) continue;
+      for (const std::string_view other : others) conflicts.emplace(std::minmax(name, other));
+      others.emplace(name);
+    }
+  };
   for (const auto& [file, keys] : claims_) {
     const std::string absolute = AbsoluteName(file);
     const std::string_view path = PartBelow(absolute, shared);
     for (std::string_view rest = path; !rest.empty();) {
       const std::size_t slash = std::min(rest.find('/'), rest.size() - 1);
-      const std::string_view name = EnvironmentOf(rest.substr(0, rest.find('/')));
+      const std::string_view name = SplitName(rest.substr(0, rest.find('/'))).word;
       if (!name.empty()) names_.emplace(name);
       rest.remove_prefix(slash + 1);
     }
-    for (const std::string& name :
-         {EnvironmentOfPath(path), EnvironmentOfPath(path.substr(path.rfind('/') + 1))}) {
-      if (name.empty()) continue;
-      for (const std::string& key : keys) {
-        if (!names_by_key[key].insert(name).second) continue;
-        for (const std::string& other : names_by_key[key])
-          conflicts_.emplace(std::minmax(name, other));
-      }
+    for (const NameParts& name : NamesThatClaim(path)) {
+      if (!name.word.empty()) claim(keys, name.word, words_by_key, conflicts_);
+    }
+    if (names_.empty()) continue;
+    const std::string source = AbsoluteSource(file);
+    for (const NameParts& name :
+         NamesThatClaim(PartBelow(source, std::min(shared, source.size())))) {
+      if (name.word.empty()) continue;
+      claim(keys, name.environment,
+            environments_by_rest[{std::string(name.before), std::string(name.after)}],
+            alike_conflicts_);
     }
   }
   claims_.clear();
@@ -135,9 +175,45 @@ void Environments::Finish() {
 
 Environments::Relation Environments::Between(std::string_view viewer, std::string_view file) const {
   if (viewer == file) return Relation::kOne;
-  const auto [one, other] = EnvironmentsBelowFork(AbsoluteName(viewer), AbsoluteName(file));
-  if (!AreOtherEnvironments(one, other)) return Relation::kOne;
-  return conflicts_.contains(std::minmax(one, other)) ? Relation::kOther : Relation::kDoubtful;
+  const std::string from = AbsoluteSource(viewer);
+  const std::string to = AbsoluteSource(file);
+  const auto [own_path, other_path] = BelowFork(from, to);
+  const NameParts other = DecidingName(other_path);
+  if (other.word.empty()) return Relation::kOne;
+  const NameParts own = DecidingName(own_path);
+  if (own.word.empty()) return Relation::kOne;
+  // The directories `dev` and `prod` decide even if `live-chat` lies below one of them.
+  if (!(own.is_whole() && other.is_whole()) &&
+      HasPair(alike_conflicts_, EnvironmentOfAnyDirectory(own_path),
+              EnvironmentOfAnyDirectory(other_path)))
+    return Relation::kOther;
+  if (own.environment == other.environment) return Relation::kOne;
+  if (own.rest() == other.rest() && HasPair(alike_conflicts_, own.environment, other.environment))
+    return Relation::kOther;
+  return HasPair(conflicts_, own.word, other.word) ? Relation::kProbablyOther : Relation::kDoubtful;
+}
+
+bool Environments::WasLeftOutByVersion08(std::string_view viewer, std::string_view file) const {
+  const std::string from = AbsoluteName(viewer);
+  const std::string to = AbsoluteName(file);
+  const auto [own, other] = BelowFork(from, to);
+  return HasPair(conflicts_, DecidingName(own).word, DecidingName(other).word);
+}
+
+std::string_view Environments::GuessedPath(std::string_view viewer, std::string_view file) {
+  const std::string from = AbsoluteSource(viewer);
+  const std::string to = AbsoluteSource(file);
+  const auto [own, other] = BelowFork(from, to);
+  // Between `dev-portal` and `prod`, the guess is that `dev-portal` is an environment.
+  const bool is_own = DecidingName(other).is_whole() && !DecidingName(own).is_whole();
+  const std::string_view path = is_own ? own : other;
+  const std::string_view after = DecidingName(path).after;
+  // The input's name ends like its absolute path, apart from the slash after a rendered directory.
+  std::string_view below(after.data() + after.size(), path.data() + path.size());
+  if (below.ends_with('/')) below.remove_suffix(1);
+  const std::string_view source = input::RenderedSource(is_own ? viewer : file);
+  return source.ends_with(below) && source != below ? source.substr(0, source.size() - below.size())
+                                                    : source;
 }
 
 NamedObjects::Standing NamedObjects::Add(const input::Document& document, std::string key,

@@ -1,14 +1,23 @@
 #ifndef PORTCULLIS_WORLD_ENVIRONMENTS_H_
 #define PORTCULLIS_WORLD_ENVIRONMENTS_H_
 
-// Files that describe different clusters: those of `dev` and those of `prod`.
+// Guesses from their paths which files describe different clusters, such as `dev` and `prod`. The
+// viewer is the manifest that is being checked. Only the parts of two paths after they divide are
+// compared, and `prod` and `production` are one environment (environment_names.h).
 //
-// A look-up for one object finds the nearest of its name (held_objects.h). A list has no name to go
-// by. Where `dev` and `prod` declare the same object or use the same namespace, they are two
-// clusters, and a list for an object of `prod` leaves out `dev`. Otherwise they may be namespaces
-// of one cluster: nothing is left out, and a warning says so.
+// There are three rules, because a wrong guess does different harm in each case:
 //
-// The LimitRanges and ResourceQuotas that a Pod meets follow a stricter rule: PlacementOfFile.
+// - A lookup by name finds the nearest object of that name, and prefers one that may be in the
+//   viewer's environment (MayShareEnvironment, held_objects.h). It never leaves the only one out,
+//   and warns if that one lies in the directory of another environment.
+// - A Pod meets every LimitRange and ResourceQuota of its namespace, unless the paths divide at the
+//   directories of two environments (PlacementOfFile). Only a whole name counts, so a limit in
+//   `live-chat` is never lost.
+// - A list or a selector leaves out another environment if both use the same namespace or declare
+//   the same object (Environments). Any word of a name counts, so that `eu-dev` and `eu-prod` do
+//   not report each other as duplicates. This is silent only if the names are alike, which means
+//   equal apart from that word. For `live-chat` and `dev-portal` it warns. Environments that share
+//   no namespace or object may be parts of one cluster, so a list has both, and warns.
 //
 // Filled while a world is built; then reading is thread-safe.
 
@@ -30,8 +39,7 @@ inline bool IsLimitKind(std::string_view api_version, std::string_view kind) {
 }
 
 // Says whether a file belongs to the cluster of the manifest that is being checked, the viewer.
-// Only directories whose whole name is an environment count, so `live-chat` does not. `prod` and
-// `production` are the same environment.
+// Only directories whose whole name is an environment count, so `live-chat` does not.
 enum class FilePlacement : std::uint8_t {
   // The paths do not name different environments.
   kShared,
@@ -46,12 +54,22 @@ FilePlacement PlacementOfFile(std::string_view viewer, std::string_view file);
 
 using FileNames = std::set<std::string, std::less<>>;
 
+// Portcullis 0.8 took `prod` and `production` for two environments in lookups and lists. The
+// digests in its baselines cover what those found, so its rules remain to compute such digests.
+enum class EnvironmentRules : std::uint8_t { kCurrent, kVersion08 };
+
 // Returns true if the two absolute paths do not name different environments after they divide.
-bool MayShareEnvironment(std::string_view a, std::string_view b);
+bool MayShareEnvironment(std::string_view a, std::string_view b, EnvironmentRules rules);
 
 class Environments {
  public:
-  enum class Relation : std::uint8_t { kOne, kDoubtful, kOther };
+  // Says what a list does with the objects of a file.
+  enum class Relation : std::uint8_t {
+    kOne,            // it has them
+    kDoubtful,       // it has them, and warns
+    kProbablyOther,  // it leaves them out, and warns
+    kOther,          // it leaves them out
+  };
 
   // The file uses a namespace, or declares a cluster-scoped object, with this key.
   void AddClaim(std::string_view file, std::string_view key);
@@ -64,10 +82,18 @@ class Environments {
   Relation Between(std::string_view viewer, std::string_view file) const;
   // Where the two paths part: the folders or files there, in the order of their names.
   static std::pair<std::string_view, std::string_view> Fork(std::string_view a, std::string_view b);
+  // Returns true if a list of Portcullis 0.8 left the file out.
+  bool WasLeftOutByVersion08(std::string_view viewer, std::string_view file) const;
+  // Returns the start of one of two paths whose relation is kProbablyOther, up to the name that has
+  // made that a guess.
+  static std::string_view GuessedPath(std::string_view viewer, std::string_view file);
 
  private:
-  std::set<std::string, std::less<>> names_;                 // of environments, as in paths
-  std::set<std::pair<std::string, std::string>> conflicts_;  // names of separate clusters
+  using Pairs = std::set<std::pair<std::string, std::string>>;
+
+  std::set<std::string, std::less<>> names_;  // of environments, as in paths
+  Pairs conflicts_;        // the words of environments that claim the same key, as in paths
+  Pairs alike_conflicts_;  // the usual names of those that do so under alike names
   // The keys that each file claims. Finish empties it.
   std::map<std::string, std::set<std::string, std::less<>>, std::less<>> claims_;
 };

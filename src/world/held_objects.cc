@@ -8,11 +8,12 @@
 
 namespace portcullis::world {
 
-Nearness NearnessOf(std::string_view viewer, std::string_view file) {
+Nearness NearnessOf(std::string_view viewer, std::string_view file, EnvironmentRules rules) {
   const std::string from = AbsoluteSource(viewer);
   const std::string to = AbsoluteSource(file);
   const std::size_t shared = SharedDirectoryLength(from, to);
-  return {viewer == file, MayShareEnvironment(from, to), shared, shared == to.rfind('/') + 1};
+  return {viewer == file, MayShareEnvironment(from, to, rules), shared,
+          shared == to.rfind('/') + 1};
 }
 
 const HeldObject& Viewpoint::Nearest(const HeldChain& chain) {
@@ -63,7 +64,7 @@ const HeldObject& Viewpoint::NearestOf(std::span<const HeldObject* const> candid
   std::vector<const HeldObject*> nearest;
   Nearness nearness{};
   for (const HeldObject* held : candidates) {
-    const Nearness found = NearnessOf(file_, held->file);
+    const Nearness found = NearnessOf(file_, held->file, rules_);
     if (found > nearness) nearest.clear();
     if (found >= nearness) nearest.push_back(held);
     nearness = std::max(nearness, found);
@@ -74,7 +75,7 @@ const HeldObject& Viewpoint::NearestOf(std::span<const HeldObject* const> candid
   const HeldObject* best =
       preferred_.empty() ? nearest.front()
                          : *std::ranges::max_element(nearest, {}, [this](const HeldObject* held) {
-                             return NearnessOf(preferred_, held->file);
+                             return NearnessOf(preferred_, held->file, rules_);
                            });
   bool has_rivals = false;
   for (const HeldObject* held : nearest) {
@@ -92,12 +93,22 @@ const HeldObject& Viewpoint::NearestOf(std::span<const HeldObject* const> candid
 bool Viewpoint::Lists(const HeldObject& held) {
   using Relation = Environments::Relation;
   if (held.file.empty()) return true;
+  if (rules_ == EnvironmentRules::kVersion08)
+    return environments_ == nullptr || !environments_->WasLeftOutByVersion08(file_, held.file);
   const auto [known, is_new] = relations_.try_emplace(held.file, Relation::kOne);
   if (is_new && environments_ != nullptr) known->second = environments_->Between(file_, held.file);
   // Between compares only the innermost names, which are equal in dev/live-chat and prod/live-chat.
   if (known->second == Relation::kOne && manifests_.contains(held.file)) RecordIfForeign(held);
   if (known->second == Relation::kDoubtful && mixed_file_.empty()) mixed_file_ = held.file;
-  return known->second != Relation::kOther;
+  if (known->second == Relation::kProbablyOther) guessed_files_.insert(held.file);
+  return known->second == Relation::kOne || known->second == Relation::kDoubtful;
+}
+
+std::set<std::string_view> Viewpoint::TakeGuessedPaths() {
+  std::set<std::string_view> paths;
+  for (const std::string_view file : std::exchange(guessed_files_, {}))
+    paths.insert(Environments::GuessedPath(file_, file));
+  return paths;
 }
 
 void HeldObjects::Add(HeldChain& chain, const doc::Value& written, const base::SourceSpan& span) {

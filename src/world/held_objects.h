@@ -18,6 +18,7 @@
 #include <cstdint>
 #include <map>
 #include <mutex>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -64,7 +65,8 @@ struct Nearness {
 
   auto operator<=>(const Nearness&) const = default;
 };
-Nearness NearnessOf(std::string_view viewer, std::string_view file);
+Nearness NearnessOf(std::string_view viewer, std::string_view file,
+                    EnvironmentRules rules = EnvironmentRules::kCurrent);
 
 // The file of an object under test. Remembers where it could not tell which object is meant.
 class Viewpoint {
@@ -85,11 +87,15 @@ class Viewpoint {
                            std::string_view kind);
   // `file` is borrowed; empty: none.
   void Prefer(std::string_view file) { preferred_ = file; }
+  void UseRules(EnvironmentRules rules) { rules_ = rules; }
   // The equally near objects of several files, if they differ, since the last call.
   std::vector<const HeldObject*> TakeRivals() { return std::exchange(rivals_, {}); }
 
   // A file whose objects a list had though they may belong to another environment; empty: none.
   std::string_view mixed_file() const { return mixed_file_; }
+  // Returns the directories and files whose names have made lists leave something out on a guess,
+  // since the last call.
+  std::set<std::string_view> TakeGuessedPaths();
   // Objects that differ from an earlier one of their name in the same file; each once.
   const std::vector<const HeldObject*>& doubtful() const { return doubtful_; }
   // Returns the Flux variants that lookups have passed over since the last call.
@@ -118,9 +124,11 @@ class Viewpoint {
   std::vector<const HeldObject*> foreign_;
   std::map<std::string_view, Environments::Relation> relations_;  // of files that were asked for
   std::string_view preferred_;
+  EnvironmentRules rules_ = EnvironmentRules::kCurrent;
   std::vector<const HeldObject*> rivals_;
   std::string_view mixed_file_;
-  std::vector<const HeldObject*> doubtful_;  // the second of each pair
+  std::set<std::string_view> guessed_files_;  // that lists have left out on a guess
+  std::vector<const HeldObject*> doubtful_;   // the second of each pair
 };
 
 class HeldObjects {

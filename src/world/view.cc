@@ -41,6 +41,15 @@ base::Error ForeignObjectWarning(const HeldObject& held) {
   return warning;
 }
 
+base::Error GuessedPathWarning(std::string_view path) {
+  base::Error warning(base::ErrorCode::kDuplicate,
+                      "a list lookup treats " + std::string(path) +
+                          " as a separate environment, only because of a word in that name");
+  warning.span.file = path;
+  warning.hint = "if it is no environment, rename it; otherwise " + std::string(kOneAtATime);
+  return warning;
+}
+
 class StateView final : public View {
  public:
   StateView(std::string_view file, const Environments* environments, const FileNames& manifests,
@@ -65,6 +74,7 @@ class StateView final : public View {
   }
 
   void Prefer(std::string_view file) override { viewpoint_.Prefer(file); }
+  void UseRules(EnvironmentRules rules) override { viewpoint_.UseRules(rules); }
 
   std::vector<base::Error> TakeDoubts() override {
     std::vector<base::Error> out;
@@ -74,6 +84,8 @@ class StateView final : public View {
       out.push_back(FirstVariantWarning(variant->span()));
     for (const HeldObject* held : viewpoint_.TakeForeignObjects())
       out.push_back(ForeignObjectWarning(*held));
+    for (const std::string_view path : viewpoint_.TakeGuessedPaths())
+      out.push_back(GuessedPathWarning(path));
     if (const auto rivals = viewpoint_.TakeRivals(); !rivals.empty())
       out.push_back(GivenBefore(*rivals.back()));
     if (const std::string_view mixed = viewpoint_.mixed_file(); !mixed.empty()) {

@@ -27,6 +27,7 @@ class View {
   virtual std::vector<std::string_view> TakeRivals() = 0;
   // Of equally near definitions, use those of this file or nearest to it. It is borrowed.
   virtual void Prefer(std::string_view file) = 0;
+  virtual void UseRules(EnvironmentRules rules) = 0;
   // Look-ups since the last call that could not tell which of several objects is meant.
   virtual std::vector<base::Error> TakeDoubts() = 0;
 };

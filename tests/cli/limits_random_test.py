@@ -1,5 +1,6 @@
 """Each environment and each Flux variant gets the verdicts that it gets alone with the shared files, or the run warns.
 
+A list or selector sees every application of its cluster, or the run warns.
 No verdict depends on where the checkout lies, or on how its paths are spelt (docs/internals/shortcuts.md).
 """
 
@@ -25,6 +26,17 @@ UNIQUE_HOSTS = with_spec(
     ),
     matchConstraints={"resourceRules": [INGRESSES]},
 )
+# Each selected ConfigMap reserves a host.
+_RESERVED, _BINDING = native("reserved", "params.data.host != object.spec.rules[0].host")
+RESERVED_HOSTS = [
+    with_spec(
+        _RESERVED, matchConstraints={"resourceRules": [INGRESSES]}, paramKind={"apiVersion": "v1", "kind": "ConfigMap"}
+    ),
+    with_spec(
+        _BINDING, paramRef={"selector": {"matchLabels": {"reserves": "host"}}, "parameterNotFoundAction": "Allow"}
+    ),
+]
+APPLICATIONS = ["web", "api", "live-chat", "dev-portal", "test-runner", "stage-door", "qa.bot", "prod_tools"]
 NO_TOKEN = native("no-token", "!has(object.spec.volumes)")
 NO_PRIORITY = native("no-priority", "object.spec.?priority.orValue(0) == 0")
 
@@ -103,6 +115,30 @@ class Parts(LimitScenario):
             self.write_workloads(f"apps/{name}", name, "shop")
         return {name: sorted({f"{setup}/common", f"{setup}/{name}", f"apps/{name}"}) for name in ("dev", "prod")}
 
+    def write_hosts(self, directory, name, space="shop"):
+        """Writes an Ingress, and a ConfigMap that reserves a host."""
+        own, reserved = (self.random.choice("abc") + ".example.com" for _ in range(2))
+        ingress = obj("networking.k8s.io/v1", "Ingress", name, spec={"rules": [{"host": own}]})
+        reservation = obj("v1", "ConfigMap", name, metadata={"labels": {"reserves": "host"}}, data={"host": reserved})
+        self.write(f"{directory}/all.yaml", placed(space, ingress), placed(space, reservation))
+
+    def write_list_policy(self):
+        self.write("policy.yaml", *self.random.choice([[UNIQUE_HOSTS], RESERVED_HOSTS]))
+
+    def draw_lists(self):
+        """Each environment has applications of its own, and may spell its name in two ways."""
+        self.write_list_policy()
+        layout = self.random.choice(
+            ["{env}/{app}", "apps/{app}/overlays/{env}", "{app}/{env}", "clusters/eu-{env}/{app}", "{app}-{env}"]
+        )
+        parts = {}
+        for part, spellings in ("dev", ["dev", "development"]), ("prod", ["prod", "production"]):
+            for name in ["web", self.random.choice(APPLICATIONS[1:] if "{app}/" in layout else ["api"])]:
+                directory = layout.format(env=self.random.choice(spellings), app=name)
+                self.write_hosts(directory, f"{part}-{name}")
+                parts.setdefault(part, []).append(directory)
+        return parts
+
     def draw_declared(self):
         parts = self.draw_directories(("east", "west"), "clusters/")
         environments = {name: {"resources": paths} for name, paths in parts.items()}
@@ -157,6 +193,26 @@ class Parts(LimitScenario):
 
     def test_objects_that_an_environment_lacks(self):
         self.compare_with_parts(self.draw_definitions)
+
+    def test_lists_and_selectors(self):
+        self.compare_with_parts(self.draw_lists)
+
+    def test_a_list_or_selector_sees_every_application_of_its_cluster_or_warns(self):
+        outcomes = set()
+        for number in range(DRAWS * 2):
+            shutil.rmtree(self.directory / "source", ignore_errors=True)
+            self.root = self.directory / "source/shop"
+            self.write_list_policy()
+            parents = self.random.choice([["apps"], ["apps/prod"], ["apps/prod", "infra/production"], ["prod", "prd"]])
+            for index, name in enumerate(self.random.sample(APPLICATIONS, self.random.randint(2, 3))):
+                self.write_hosts(f"repo/{self.random.choice(parents)}/{name}", f"app-{index}")
+            self.write("one.yaml", "---\n".join(path.read_text() for path in sorted(self.root.glob("repo/**/*.yaml"))))
+            findings, warnings = self.outcome(self.options_for(["repo"]))
+            outcomes.add(bool(warnings))
+            if not warnings:
+                with self.subTest(draw=number):
+                    self.assertEqual(findings, self.outcome(self.options_for(["one.yaml"]))[0])
+        self.assertEqual(outcomes, {False, True})
 
     def test_declared_environments(self):
         self.compare_with_parts(self.draw_declared)

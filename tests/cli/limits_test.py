@@ -4,7 +4,7 @@ import shutil
 
 from limit_samples import ANY_POD, NEEDS_LIMIT, LimitScenario, app, at_most, defaults, flux, namespace, placed, quota
 from policy_samples import deny, with_spec
-from scenario import classic, native, obj, validating
+from scenario import POD_RULES, classic, native, obj, validating
 
 FIRST_IS_USED = "substitute different values here"
 FOREIGN = "was used for manifests in the directory of another environment"
@@ -190,3 +190,66 @@ class Variants(LimitScenario):
                 messages = [one["message"] for one in self.report(RUN)["diagnostics"]]
                 self.assertEqual(sum(FIRST_IS_USED in message for message in messages), warns, messages)
                 self.cli(f"apply {RUN} --strict", 3 if warns else 0)
+
+
+# Portcullis 0.8 wrote this while a list for `prod` still left out `production`.
+BASELINE_OF_08 = """\
+# Suppressed findings. Written by `portcullis apply --update-baseline`.
+version: 4
+findings:
+- {policy: p, resource: ConfigMap/shop/c0, digest: 60474718cf5e, source: repo/prod/a/one.yaml}
+- {policy: p, resource: ConfigMap/shop/c1, digest: 60474718cf5e, source: repo/prod/b/one.yaml}
+"""
+
+
+class Lists(LimitScenario):
+    """Each directory has one ConfigMap, and the policy denies it if the list has another."""
+
+    GUESS = "a list lookup treats "
+
+    def run_on(self, directories, status, *texts, spaces=None):
+        shutil.rmtree(self.root / "repo", ignore_errors=True)
+        alone = validating("p", "dyn(resource.List('v1', 'configmaps', '')).items.all(i, i.metadata.name == '')")
+        alone["spec"]["matchConstraints"] = {
+            "resourceRules": [POD_RULES["resourceRules"][0] | {"resources": ["configmaps"]}]
+        }
+        self.write("policy.yaml", alone)
+        for number, directory in enumerate(directories):
+            self.write(
+                f"repo/{directory}/one.yaml",
+                placed(spaces[number] if spaces else "shop", obj("v1", "ConfigMap", f"c{number}")),
+            )
+        self.cli("apply policy.yaml -r repo --strict", status, *texts)
+
+    def test_alike_names_are_separate_in_silence(self):
+        for pair in ("dev", "prod"), ("eu-dev", "eu-production"), ("web/dev", "infra/prod"), ("qa.1", "live.1"):
+            self.run_on(pair, 0)
+
+    def test_other_names_are_separate_with_a_warning(self):
+        for first, second in ("live-chat", "dev-portal"), ("eu-dev", "us-prod"):
+            self.run_on([first + "/base", second], 3, f"{self.GUESS}repo/{first} as", f"{self.GUESS}repo/{second} as")
+        self.run_on(["staging", "prod-eu"], 3, "fails on 1 warning", self.GUESS + "repo/prod-eu as")
+
+    def test_the_spellings_of_an_environment_are_one(self):
+        for pair in ("prod", "production"), ("apps/stage", "infra/staging"), ("eu-prod", "eu-prd"):
+            self.run_on(pair, 1, "fail: 2")
+
+    def test_applications_do_not_prove_that_environments_are_separate(self):
+        directories = ["dev", "prod", "dev-portal", "live-chat"]
+        self.run_on(directories, 1, "includes objects from both", spaces=["one", "two", "shop", "shop"])
+        directories[-1] = "prod-tools"
+        self.run_on(directories, 1, self.GUESS + "repo/dev as", spaces=["one", "two", "shop", "shop"])
+
+    def test_a_baseline_of_0_8_accepts_a_finding_whose_list_now_has_another_spelling(self):
+        self.run_on(["prod/a", "prod/b", "production"], 1, "fail: 3")
+        self.write("known.yaml", BASELINE_OF_08)
+        self.assert_fails("policy.yaml -r repo --baseline known.yaml", "c2")
+        self.write("repo/prod/c/one.yaml", placed("shop", obj("v1", "ConfigMap", "c3")))
+        self.assert_fails("policy.yaml -r repo --baseline known.yaml", "c0", "c1", "c2", "c3")
+
+    def test_a_lookup_takes_its_own_environment_under_another_spelling(self):
+        self.write("policy.yaml", *native("p", "namespaceObject.metadata.labels.size == 'large'"))
+        self.write("repo/apps/prod/web.yaml", app(kind="Pod"))
+        self.write("repo/apps/dev/namespace.yaml", namespace(labels={"size": "small"}))
+        self.write("repo/infra/production/namespace.yaml", namespace(labels={"size": "large"}))
+        self.cli("apply policy.yaml -r repo --strict", 0)

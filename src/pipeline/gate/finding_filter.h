@@ -139,7 +139,9 @@ class FindingFilter {
   Judgement JudgeAsWhole(const policy::ResultRow& failed, const baseline::CheckReads& reads,
                          std::span<const doc::Value> lookups, const Normalize& normalize);
   const KnownCheck& KnownCheckOf(const policy::ResultRow& failed);
-  std::vector<doc::Value> LookupsOf(const policy::ResultRow& failed);
+  std::vector<doc::Value> LookupsOf(const policy::ResultRow& failed,
+                                    const baseline::CheckReads& reads,
+                                    world::EnvironmentRules rules);
   // These return the resource, or a mutated copy of it, in the form that baseline entries may
   // record: without Secret values and generated name hashes.
   const doc::Value& Recordable();

@@ -148,15 +148,18 @@ const FindingFilter::KnownCheck& FindingFilter::KnownCheckOf(const policy::Resul
   return known->second;
 }
 
-// Evaluates the failed check again, and returns the objects that it looks up, with the values of
-// Secrets masked.
-std::vector<Value> FindingFilter::LookupsOf(const policy::ResultRow& failed) {
+// Evaluates the failed check again, and returns the objects that it looks up and reads, with the
+// values of Secrets masked.
+std::vector<Value> FindingFilter::LookupsOf(const policy::ResultRow& failed,
+                                            const baseline::CheckReads& reads,
+                                            world::EnvironmentRules rules) {
   std::vector<Value> lookups;
   const auto add = [&](const Value& object) {
     lookups.push_back(baseline::WithoutSecretValues(doc::DeepCopy(arena_, object), arena_));
   };
   Session::Trial trial = session_.TrialOf(failed);
   trial.first_validation = FirstValidationFor(failed);
+  trial.environment_rules = rules;
   trial.on_lookup = [&](const Value& answer) {
     if (answer.Find("items") == nullptr) return add(answer);
     // The items of a list may lack `kind`, which is needed to recognize Secrets.
@@ -169,6 +172,8 @@ std::vector<Value> FindingFilter::LookupsOf(const policy::ResultRow& failed) {
   };
   scratch_.Reset();
   session_.Try(*document_, trial, scratch_);
+  std::erase_if(lookups,
+                [&](const Value& one) { return reads.lookups.PlacesIn(one).leaves.empty(); });
   return lookups;
 }
 
@@ -202,15 +207,25 @@ FindingFilter::Judgement FindingFilter::JudgeAsWhole(const policy::ResultRow& fa
       seen = mutated;
   }
   Judgement out;
-  const auto describe = [&](const Value& object,
-                            std::span<const Value> found) -> baseline::Finding {
+  const auto digest_of = [&](const Value& object, std::span<const Value> found) {
     std::set<std::string> others;
     for (const Value& lookup : found) others.insert(TextOfReads(reads.lookups, lookup, arena_));
+    return baseline::ShortDigest(TextOfReads(reads.object, object, arena_) + "\n" +
+                                 base::Join(others, "\n"));
+  };
+  const auto digests_of_version_08 = [&](const Value& object) -> std::vector<std::string> {
+    if (reads.lookups.empty() || session_.cluster() != nullptr) return {};
+    std::vector<Value> found = LookupsOf(failed, reads, world::EnvironmentRules::kVersion08);
+    for (Value& one : found) one = excuses_.secrets().Hide(one, baseline::Hiding::kAll, arena_);
+    return {digest_of(object, found)};
+  };
+  const auto describe = [&](const Value& object,
+                            std::span<const Value> found) -> baseline::Finding {
     return {.policy = failed.policy->name,
             .rule = failed.rule,
-            .digest = baseline::ShortDigest(TextOfReads(reads.object, object, arena_) + "\n" +
-                                            base::Join(others, "\n")),
-            .is_error = failed.outcome == policy::Outcome::kError};
+            .digest = digest_of(object, found),
+            .is_error = failed.outcome == policy::Outcome::kError,
+            .former_digests = [&, object] { return digests_of_version_08(object); }};
   };
   out.reason = AskAbout(seen, normalize, lookups)(describe);
   if (out.reason.empty() && ignored.reason != nullptr)
@@ -226,9 +241,7 @@ FindingFilter::Judgement FindingFilter::Judge(const policy::ResultRow& failed) {
   std::vector<Value> lookups;
   std::vector<Value> own_candidates;
   if (!reads.lookups.empty()) {
-    lookups = LookupsOf(failed);
-    std::erase_if(lookups,
-                  [&](const Value& one) { return reads.lookups.PlacesIn(one).leaves.empty(); });
+    lookups = LookupsOf(failed, reads, world::EnvironmentRules::kCurrent);
     // A looked-up object, such as a parameter, may hold the allowed values, so try its values too.
     std::vector<std::string> constants = reads.constants;
     for (const Value& lookup : lookups) {

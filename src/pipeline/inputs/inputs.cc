@@ -476,6 +476,7 @@ const provider::Providers& Outlook::From(const input::Document& document) {
       document.namespace_name().empty() && world::DefaultNamespace() != "default";
   namespaces_.set_named(is_assumed ? world::DefaultNamespace() : document.namespace_name());
   Prefer({});
+  UseRules(world::EnvironmentRules::kCurrent);
   if (view_ != nullptr && viewer_ == file) return seen_;
   std::unique_ptr<world::View> view = builder_.ViewFrom(file);
   if (view == nullptr) return seen_;

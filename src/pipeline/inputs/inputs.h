@@ -50,12 +50,15 @@ class Outlook {
   // From no file in particular at first. The answer before this one is used no more.
   const provider::Providers& From(const input::Document& document);
   const provider::Providers& providers() const { return seen_; }
-  // As in world::View. From ends the preference.
+  // As in world::View. From ends the preference, and returns to the current rules.
   std::vector<std::string_view> TakeRivals() {
     return view_ != nullptr ? view_->TakeRivals() : std::vector<std::string_view>();
   }
   void Prefer(std::string_view file) {
     if (view_ != nullptr) view_->Prefer(file);
+  }
+  void UseRules(world::EnvironmentRules rules) {
+    if (view_ != nullptr) view_->UseRules(rules);
   }
   // Look-ups since the last call that could not tell which object is meant.
   std::vector<base::Error> TakeDoubts();

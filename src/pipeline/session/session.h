@@ -76,6 +76,7 @@ class Session {
     bool for_output = false;             // the mutated object is needed, not only the rows
     std::string_view default_namespace;  // of an object that names none; empty: as in the run
     std::string_view definitions;        // see Visit
+    world::EnvironmentRules environment_rules = world::EnvironmentRules::kCurrent;
     // "Pod" or "Job": the rows are about that object of the workload. Empty: about the resource.
     std::string_view created_kind;
     // It is shown the object's Namespace, and each object that a policy looks up.

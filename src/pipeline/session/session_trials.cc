@@ -52,6 +52,7 @@ engine::ManifestResult Session::Try(const input::Document& document, const Trial
   Outlook& outlook = inputs_.outlook();
   provider::Providers providers = outlook.From(document);
   outlook.Prefer(trial.definitions);
+  outlook.UseRules(trial.environment_rules);
   const provider::FixedClock clock(providers.clock->NowNanoseconds() +
                                    (trial.round * kRoundNanoseconds));
   providers.clock = &clock;
