@@ -577,6 +577,26 @@ class RemoteCharts(Repository):
                 )
                 self.cli(APPLY + " --fetch-charts", 1, f"the field {field} of its source", "unchecked: 1")
 
+    def test_a_release_may_hold_its_own_oci_repository(self):
+        def write(kind="OCIRepository", **fields):
+            self.write("release.yaml", release() | {"spec": {"chart": {"kind": kind, "spec": spec | fields}}})
+
+        shutil.rmtree(self.root / "web")
+        with running_registry() as registry:
+            spec = {"url": f"oci://{registry.address}/charts/chart", "insecure": True, "secretRef": {"name": "login"}}
+            for version, tag in ("1.0.0", "first"), ("2.0.0", "second"):
+                self.package(version, tag)
+                self.helm("push", "--plain-http", f".served/chart-{version}.tgz", f"oci://{registry.address}/charts")
+            for ref, image in ({"tag": "1.0.0"}, "app:first"), ({"semver": ">1"}, "app:second"):
+                write(ref=ref)
+                self.deploys(image, flags="--fetch-charts")
+            self.cli(APPLY + " -v", 3, "use --render --fetch-charts", absent="is not applied")
+            for fields in {"verify": {"provider": "cosign"}}, {"future": 1}, {"ignore": "*.md"}:
+                write(ref={"tag": "1.0.0"}, **fields)
+                self.cli(APPLY + " --fetch-charts", 1, "is not applied", "unchecked: 1")
+            write("Future", ref={"tag": "1.0.0"})
+            self.cli(APPLY + " --fetch-charts", 3, "unchecked: 1")
+
 
 class BuildCache(Repository):
     def setUp(self):

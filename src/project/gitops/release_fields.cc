@@ -48,7 +48,7 @@ constexpr FieldGroup kFieldGroups[] = {
     {"HelmRelease", "spec", "chartRef releaseName targetNamespace values postRenderStrategy",
      "dependsOn driftDetection healthCheckExprs interval kubeConfig maxHistory persistentClient "
      "rollback serviceAccountName storageNamespace suspend timeout uninstall waitStrategy"},
-    {"HelmRelease", "spec.chart", "", "metadata"},
+    {"HelmRelease", "spec.chart", "kind", "metadata"},
     {"HelmRelease", "spec.chart.spec",
      "chart version sourceRef valuesFiles ignoreMissingValuesFiles verify reconcileStrategy",
      "interval", "valuesFile"},
@@ -152,6 +152,8 @@ std::string FirstUnmodelled(const doc::Value& value, const std::string& path) {
   for (const auto& [key, member] : value.as_map()) {
     std::string below = path;
     const FieldUse use = EnterField(below, key.as_string());
+    if (below == "HelmRelease.spec.chart.spec" && value.StringAt("kind") == "OCIRepository")
+      below = "OCIRepository.spec";
     const std::string step = "." + std::string(key.as_string());
     if (use == FieldUse::kParent) {
       if (const std::string found = FirstUnmodelled(member, below); !found.empty())

@@ -322,10 +322,8 @@ class ReleasePlanner {
                                                                 " has a variable or no usable URL");
   }
 
-  bool LocateOciChart(const Value& reference, ReleasePlan::Chart& chart) {
-    const input::Document* source = Fetches(true) ? FindSource(reference, release_) : nullptr;
-    if (source == nullptr) return false;
-    const Value spec = FieldAt(source->root, {"spec"});
+  // `spec` belongs to an OCIRepository, or to a HelmRelease's template for one.
+  bool LocateOciChart(const Value& spec, ReleasePlan::Chart& chart) {
     CheckDownload(spec);
     chart.build_metadata = kSomeRevision;
     const Value ref = FieldAt(spec, {"ref"});
@@ -375,12 +373,14 @@ class ReleasePlanner {
 
   bool LocateReleaseChart(ReleasePlan::Chart& chart) {
     const Value reference = FieldAt(spec_, {"chartRef"});
-    if (!reference.is_map())
-      return LocateFluxChart(FieldAt(spec_, {"chart", "spec"}), release_, chart);
-    if (reference.StringAt("kind") == "OCIRepository") return LocateOciChart(reference, chart);
-    if (reference.StringAt("kind") != "HelmChart") return Fetches(false);
-    const input::Document* source = FindSource(reference, release_);
-    return source != nullptr && LocateFluxChart(FieldAt(source->root, {"spec"}), *source, chart);
+    const bool is_own = !reference.is_map();
+    const Value source = is_own ? FieldAt(spec_, {"chart"}) : reference;
+    const std::string_view kind = source.StringAt("kind", is_own ? "HelmChart" : "");
+    if (kind != "HelmChart" && !Fetches(kind == "OCIRepository")) return false;
+    const input::Document* from = is_own ? &release_ : FindSource(reference, release_);
+    if (from == nullptr) return false;
+    const Value spec = FieldAt(is_own ? source : from->root, {"spec"});
+    return kind == "HelmChart" ? LocateFluxChart(spec, *from, chart) : LocateOciChart(spec, chart);
   }
 
   void AddHelmRelease() {
