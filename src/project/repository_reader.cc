@@ -377,6 +377,29 @@ std::vector<Substituted> RepositoryReader::Variants(const input::Document& docum
   return variables_.Variants(document, arena);
 }
 
+base::ErrorList RepositoryReader::FluxRefusalsOf(const input::Document& document,
+                                                 base::Arena& arena) {
+  const bool has_post_build =
+      document.kind == "Kustomization" && FieldAt(document.root, {"spec", "postBuild"}).is_map();
+  if (!options_.gitops || document.role == input::DocumentRole::kToolConfig ||
+      (!has_post_build && !HasVariables(document, arena)))
+    return {};
+  dependent_.emplace(document.input);
+  base::ErrorList warnings = variables_.RefusedNamesOf(document);
+  // An overlay that the run has not applied may replace the field, or disable the substitution.
+  const auto may_change = [&](doc::Path path, bool is_missing) {
+    return !repairs_.Find(document, {std::move(path), is_missing}).empty();
+  };
+  const std::string mark(kSubstituteMark);
+  for (RefusedField& field : variables_.RefusedFieldsOf(document)) {
+    if (may_change(field.path, false) || may_change({"metadata", "annotations", mark}, true) ||
+        may_change({"metadata", "labels", mark}, true))
+      continue;
+    warnings.push_back(std::move(field.warning));
+  }
+  return warnings;
+}
+
 Deployers RepositoryReader::DeployersAsWritten(std::string_view input) {
   if (!deployers_as_written_) deployers_as_written_ = DeployersByPath(index_, variables_);
   if (deployers_as_written_->empty()) return {};

@@ -43,6 +43,9 @@ class RepositoryReader {
   // Substitutes Flux variables in the document, and returns each distinct result, such as one for
   // dev and one for prod. The list is empty if there is nothing to substitute.
   std::vector<Substituted> Variants(const input::Document& document, base::Arena& arena);
+  // Returns warnings if Flux certainly cannot build the document, or the Kustomization that it is,
+  // because of their variables.
+  base::ErrorList FluxRefusalsOf(const input::Document& document, base::Arena& arena);
   bool IsDeployedByFlux(std::string_view input) {
     return options_.gitops && variables_.Deploys(input);
   }

@@ -51,7 +51,7 @@ class Variables(Scenario):
             "${REGION^^}": "EU-WEST",
             "${REGION%-*}": "eu",
             "$${REGION}": "${REGION}",
-            "$REGION ${": "$REGION ${",
+            "$REGION {": "$REGION {",
         }
         self.write(
             "policy.yaml",

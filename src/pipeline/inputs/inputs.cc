@@ -203,6 +203,10 @@ std::vector<project::Substituted> Inputs::VariantsForLookups(const input::Docume
 
 std::vector<Value> Inputs::Substitute(const input::Document& document, base::Arena& arena,
                                       InputUse use) {
+  if (input::IsPolicyRole(document.role)) {
+    for (const base::Error& refusal : reader_.FluxRefusalsOf(document, arena))
+      sink_.Warning(refusal);
+  }
   const std::vector<project::Substituted> variants = VariantsForLookups(document, arena);
   if (variants.empty()) return {document.root};
   const std::vector<Value> all = ObjectsOf(variants);

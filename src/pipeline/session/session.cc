@@ -361,6 +361,7 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
     }
     if (IsUnderTest(document, options_)) values_.Meet(document.name());
     const bool is_server_side = IsServerSide(options_, document, inputs_.reader());
+    bool is_first_visit = true;
     for (project::Substituted& variant : variants) {
       if (narrowing_ && IsUnderTest(document, options_) &&
           narrowing_->Skips(document, variant.scope)) {
@@ -372,6 +373,9 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
         continue;
       }
       std::unique_ptr<Visit> visit = run.Spare();
+      visit->flux_refusals = std::exchange(is_first_visit, false)
+                                 ? inputs_.reader().FluxRefusalsOf(document, *variable_memory)
+                                 : base::ErrorList();
       visit->document = document;
       visit->is_server_side = is_server_side;
       visit->unsubstituted = std::exchange(visit->document.root, variant.object);

@@ -192,6 +192,7 @@ class Session {
     std::vector<policy::ResultRow> rollout_rows;
     std::vector<doc::Value> creations;
     std::vector<base::Error> doubts;
+    base::ErrorList flux_refusals;  // only the first variant of a document has them
     input::SecretMask secrets;
     SilenceLog silences;
     const engine::Snapshot* snapshot = nullptr;  // with the nearest CRD

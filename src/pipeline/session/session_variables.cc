@@ -38,6 +38,7 @@ bool IsAskedFor(const input::Document& document, const world::PolicyReads& reads
 }  // namespace
 
 void Session::ReportVariables(Visit& visit) {
+  for (const base::Error& refusal : visit.flux_refusals) sink_.Warning(refusal);
   for (const project::UnknownField& field : visit.variables.unknown) {
     std::erase_if(visit.server_warnings, [&](const std::string& text) {
       return text.starts_with(doc::RenderPath(field.path) + ": ");

@@ -12,6 +12,7 @@
 #include "input/source_names.h"
 #include "json/json.h"
 #include "project/gitops/release_sources.h"
+#include "project/gitops/substitution.h"
 #include "project/graph/build.h"
 #include "project/render/render.h"
 
@@ -164,6 +165,17 @@ bool IsNamedAsTemplate(std::string_view path) {
                              [name](const char* part) { return name.find(part) != name.npos; });
 }
 
+// Returns true if the kustomization gives its objects the mark that can disable Flux's
+// substitution.
+bool SetsSubstituteMark(const Value& kustomization) {
+  const auto has_mark = [](const Value& holder, std::string_view map) {
+    return !FieldAt(holder, {map, kSubstituteMark}).is_null();
+  };
+  return has_mark(kustomization, "commonAnnotations") || has_mark(kustomization, "commonLabels") ||
+         std::ranges::any_of(doc::Items(kustomization, "labels"),
+                             [&](const Value& item) { return has_mark(item, "pairs"); });
+}
+
 // Returns true if a Kustomize transformer may correct the invalid field. `members` are the
 // top-level keys that the kustomization sets, such as `namespace`.
 bool TransformerMayRepair(const std::set<std::string>& members, const std::string& field,
@@ -178,6 +190,9 @@ bool TransformerMayRepair(const std::set<std::string>& members, const std::strin
       (field.ends_with("/spec/selector/") || field.ends_with("/template/metadata/labels/")))
     return true;
   if (members.contains(kAddedVariables) && HoldsFluxVariable(invalid, object)) return true;
+  if (members.contains(std::string(kSubstituteMark)) && !invalid.path.empty() &&
+      invalid.path.back().key == kSubstituteMark)
+    return true;
   if (members.contains("replicas") && field == "/spec/replicas/") return true;
   const Value* value = doc::Lookup(object.root, invalid.path);
   if (value == nullptr || !value->is_string()) return false;
@@ -224,6 +239,7 @@ Repairs::Overlay& Repairs::Add(const std::string& file, const Kustomization& kus
     if (is_built || !one->root.is_map()) continue;
     for (const PatchFields& patch : index_.graph().PatchesOf(*one))
       overlay.patches.push_back(&patch);
+    if (SetsSubstituteMark(one->root)) overlay.members.emplace(kSubstituteMark);
     for (const auto& [key, value] : one->root.as_map()) {
       if (key.as_string() == "labels"
               ? std::ranges::any_of(doc::Items(one->root, "labels"), reaches_spec)

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <iterator>
 #include <optional>
 #include <span>
 #include <string>
@@ -118,6 +119,7 @@ void FluxVariables::ResolvePath(std::size_t number, bool guesses) {
       resolve(FieldAt(Substitute(document.root, *scope, arena_).object, {"spec"}));
   }
   if (!guesses || child.has_path) return;
+  kustomizations_[number].is_path_guessed = true;
   for (const std::string& directory : FluxDirectoriesOf(document, written, index_))
     AddPath(number, directory, written);
 }
@@ -176,6 +178,8 @@ const VariableScope* FluxVariables::MakeScope(const Release& kustomization) {
   VariableScope& scope = scopes_.emplace_back();
   scope.files.push_back(kustomization.object.path);
   scope.release = DeployerOf(kustomization.object.document);
+  scope.is_known = !kustomization.is_path_guessed;
+  NoteRefusedNames(kustomization.object.document, {"spec", "postBuild", "substitute"}, scope);
   const auto set = [&scope](std::string_view name, std::optional<std::string> value) {
     if (value) std::erase(*value, '\n');
     if (value && value->find("${") != std::string::npos) value.reset();
@@ -196,6 +200,8 @@ const VariableScope* FluxVariables::MakeScope(const Release& kustomization) {
     }
     scope.files.push_back(source->path);
     if (source->document.kind == "Secret") scope.secrets.push_back(source->document.root);
+    for (const char* field : {"data", "stringData"})
+      NoteRefusedNames(source->document, {field}, scope);
     for (const auto& [name, value] : DataOf(AsDeployed(*source))) set(name, value);
   }
   if (const Value listed = FieldAt(post_build, {"substitute"}); listed.is_map()) {
@@ -212,6 +218,12 @@ const VariableScope* FluxVariables::MakeScope(const Release& kustomization) {
       scope.certain.clear();
     }
   }
+  const auto changes_variables = [](const OutsideChange& change) {
+    return change.field.pointer.starts_with("/spec/postBuild");
+  };
+  if (!scope.refused_names.empty() &&
+      std::ranges::any_of(index_.ChangesTo(kustomization.object.document), changes_variables))
+    scope.refused_names.clear();
   for (const auto& [name, value] : fallback_.values) set(name, value);
   // Without any variable, Flux leaves even `${NAME:=default}` as it is.
   const bool is_idle = scope.values.empty() && scope.missing_source.empty() &&
@@ -265,6 +277,31 @@ bool HasVariables(const input::Document& document, base::Arena& arena) {
   return document.prefix.empty()
              ? document.source.text().find("${") != std::string_view::npos
              : Substitute(document.root, VariableScope(), arena).scope != nullptr;
+}
+
+std::vector<RefusedField> FluxVariables::RefusedFieldsOf(const input::Document& document) {
+  std::vector<RefusedField> fields;
+  for (const VariableScope* scope : ScopesOf(document.input))
+    std::ranges::move(FindRefusedFields(document, *scope), std::back_inserter(fields));
+  return fields;
+}
+
+base::ErrorList FluxVariables::RefusedNamesOf(const input::Document& document) {
+  std::vector<const VariableScope*> scopes = ScopesOf(document.input);
+  if (document.kind == "Kustomization") {
+    if (!is_loaded_) Load();
+    for (const Release& one : kustomizations_) {
+      const input::Document& own = one.object.document;
+      // A Kustomization that deploys another repository has no scope yet.
+      if (own.name() == document.name() && ReleaseId(own) == ReleaseId(document))
+        scopes.push_back(one.has_path ? one.scope : MakeScope(one));
+    }
+  }
+  base::ErrorList warnings;
+  for (const VariableScope* scope : scopes) {
+    if (scope != nullptr) std::ranges::copy(scope->refused_names, std::back_inserter(warnings));
+  }
+  return warnings;
 }
 
 bool FluxVariables::Deploys(std::string_view input) {

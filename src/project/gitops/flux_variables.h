@@ -18,6 +18,7 @@
 #include <utility>
 #include <vector>
 
+#include "project/gitops/flux_refusals.h"
 #include "project/gitops/gitops_index.h"
 #include "project/gitops/substitution.h"
 
@@ -48,6 +49,12 @@ class FluxVariables {
   // Returns one variant for each scope that applies to the object, even if some variants are equal.
   std::vector<Substituted> VariantsByScope(const input::Document& document, base::Arena& arena);
 
+  // Returns the fields of the document that keep a Kustomization from being built.
+  std::vector<RefusedField> RefusedFieldsOf(const input::Document& document);
+  // Returns a warning for each variable name that Flux refuses in the Kustomizations that deploy
+  // the document, and in the document itself if it is one.
+  base::ErrorList RefusedNamesOf(const input::Document& document);
+
   // Returns true if a Flux Kustomization applies the objects of this file or rendered output.
   bool Deploys(std::string_view input);
 
@@ -69,6 +76,7 @@ class FluxVariables {
     GitOpsIndex::Object object;
     const VariableScope* scope = nullptr;  // null if the Kustomization substitutes nothing
     bool has_path = false;
+    bool is_path_guessed = false;
   };
 
   void Load();

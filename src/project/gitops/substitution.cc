@@ -174,7 +174,6 @@ class Substituter {
     return doc::MakeString(arena_, text);
   }
 
- private:
   std::string Expand(std::string_view text, UnknownField& field, int depth) const {
     constexpr std::string_view kNameCharacters =
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
@@ -214,13 +213,16 @@ class Substituter {
     return out;
   }
 
+ private:
   std::optional<std::string> Resolve(std::string_view name, std::string_view rest,
                                      const doc::Path& path, int depth) const {
     constexpr int kMaxNesting = 16;
     const auto found = scope_.values.find(name);
     std::optional<std::string> value = found == scope_.values.end() ? std::nullopt : found->second;
     if (depth > kMaxNesting || (found != scope_.values.end() && !value)) return std::nullopt;
-    if (rest.starts_with(":=") || rest.starts_with(":-") || rest.starts_with('=')) {
+    // Flux reads `:+` and `:?` as defaults too.
+    if (rest.starts_with(":=") || rest.starts_with(":-") || rest.starts_with('=') ||
+        (value && (rest.starts_with(":+") || rest.starts_with(":?")))) {
       if (value && !value->empty()) return value;
       UnknownField nested;
       nested.path = path;
@@ -238,14 +240,27 @@ class Substituter {
 
 }  // namespace
 
+bool IsSubstitutionDisabled(const Value& object) {
+  for (const char* map : {"labels", "annotations"}) {
+    const Value* marks = doc::LookupKeys(object, {"metadata", map});
+    if (marks != nullptr && marks->StringAt(kSubstituteMark) == "disabled") return true;
+  }
+  return false;
+}
+
+std::optional<std::string> SubstituteIfCertain(std::string_view text, const VariableScope& scope) {
+  base::Arena arena;
+  Substituted doubts;
+  UnknownField field;
+  std::string result = Substituter(scope, arena, doubts).Expand(text, field, 0);
+  if (!field.variable.empty() || !doubts.unresolved.empty()) return std::nullopt;
+  return result;
+}
+
 Substituted Substitute(const Value& object, const VariableScope& scope, base::Arena& arena) {
   Substituted out;
   out.object = object;
-  for (const char* map : {"labels", "annotations"}) {
-    const Value* marks = doc::LookupKeys(object, {"metadata", map});
-    if (marks != nullptr && marks->StringAt("kustomize.toolkit.fluxcd.io/substitute") == "disabled")
-      return out;
-  }
+  if (IsSubstitutionDisabled(object)) return out;
   const auto changed = input::RewriteScalars(object, arena, Substituter(scope, arena, out));
   if (doc::Path path; scope.mode == VariableScope::Mode::kAll)
     FindVariablesInKeys(object, path, out);

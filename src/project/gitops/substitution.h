@@ -12,9 +12,11 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/arena.h"
+#include "base/error.h"
 #include "doc/path.h"
 #include "doc/value.h"
 
@@ -69,6 +71,11 @@ struct VariableScope {
   std::vector<doc::Value> secrets;
   // The release that the variables belong to. Its name is empty if there is none.
   Deployer release = {};
+  // True if the repository shows that this Flux Kustomization substitutes in the file. It is false
+  // if the Kustomization's path was guessed.
+  bool is_known = false;
+  // A warning for each variable whose name Flux refuses.
+  base::ErrorList refused_names = {};
 };
 
 // A field that uses a variable whose value is unknown. In the substituted object, a string field
@@ -104,6 +111,14 @@ struct Substituted {
   // The releases that deploy `object`. FluxVariables::Variants fills this in; Substitute does not.
   Deployers deployers = {};
 };
+
+// Flux substitutes nothing in an object that has this label or annotation with the value
+// "disabled".
+inline constexpr std::string_view kSubstituteMark = "kustomize.toolkit.fluxcd.io/substitute";
+bool IsSubstitutionDisabled(const doc::Value& object);
+
+// Returns the text with its variables replaced, or nullopt if the cluster may give another result.
+std::optional<std::string> SubstituteIfCertain(std::string_view text, const VariableScope& scope);
 
 // Returns `object` with the variables of `scope` substituted. The result points into `scope` and
 // `arena`. This is a pure function.
