@@ -130,8 +130,8 @@ void Fill(const engine::Answer& answer, Verdict& verdict) {
     finding.path = row.path;
     finding.rule = row.rule;
     finding.exceptions.assign(row.exceptions.begin(), row.exceptions.end());
-    finding.withheld_exceptions.assign(row.withheld_exceptions.begin(),
-                                       row.withheld_exceptions.end());
+    for (const policy::WithheldException& withheld : row.withheld_exceptions)
+      finding.withheld_exceptions.emplace_back(withheld.text);
     verdict.findings.push_back(std::move(finding));
   }
   for (const policy::ProducedObject& produced : answer.produced) {

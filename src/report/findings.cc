@@ -24,6 +24,14 @@ Value TextsDocument(base::Arena& arena, std::span<const std::string_view> texts)
   return doc::MakeList(arena, items);
 }
 
+std::vector<std::string_view> WithheldTexts(const policy::ResultRow& row) {
+  std::vector<std::string_view> texts;
+  texts.reserve(row.withheld_exceptions.size());
+  for (const policy::WithheldException& withheld : row.withheld_exceptions)
+    texts.push_back(withheld.text);
+  return texts;
+}
+
 Value SummaryDocument(base::Arena& arena, const Summary& summary) {
   Members out;
   const auto number = [](std::size_t n) { return Value::Int(static_cast<std::int64_t>(n)); };

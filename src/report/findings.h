@@ -33,6 +33,9 @@ class Members {
 
 doc::Value TextsDocument(base::Arena& arena, std::span<const std::string_view> texts);
 
+// Returns "namespace/name: reason" for each exception that has not exempted the row's object.
+std::vector<std::string_view> WithheldTexts(const policy::ResultRow& row);
+
 // The five counters: {"pass": N, "fail": N, "warn": N, "error": N, "skip": N}.
 doc::Value SummaryDocument(base::Arena& arena, const Summary& summary);
 

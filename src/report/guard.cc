@@ -58,9 +58,10 @@ class RowTexts {
     if (changed != text) text = arena_.CopyString(changed);
   }
   template <typename F>
-  void Change(std::span<const std::string_view>& list, F&& change) {
-    policy::TextList out(list.begin(), list.end(), base::ArenaAllocator<std::string_view>(arena_));
-    for (std::string_view& text : out) Change(text, change);
+  void Change(std::span<const policy::WithheldException>& list, F&& change) {
+    policy::WithheldList out(list.begin(), list.end(),
+                             base::ArenaAllocator<policy::WithheldException>(arena_));
+    for (policy::WithheldException& withheld : out) Change(withheld.text, change);
     list = out;
   }
   template <typename F>

@@ -101,7 +101,7 @@ Value ResultDocument(base::Arena& arena, const ResourceId& id, const Result& res
   out.Add("source", SourceOf(result.info().kind));
   out.Add("exceptions", TextsDocument(arena, result.exceptions));
   if (!result.withheld_exceptions.empty()) {
-    out.Add("withheldExceptions", TextsDocument(arena, result.withheld_exceptions));
+    out.Add("withheldExceptions", TextsDocument(arena, WithheldTexts(result)));
   }
   Members properties;
   for (const auto& [name, text] : result.properties) properties.Add(name, text);

@@ -81,7 +81,7 @@ class ReportWriter : public FileWriter {
       add("binding", result.binding);
     }
     add("exceptions", arena_.JoinAll(result.exceptions, ","));
-    add("withheldExceptions", arena_.JoinAll(result.withheld_exceptions, "; "));
+    add("withheldExceptions", arena_.JoinAll(WithheldTexts(result), "; "));
     // Where it stands: reports have no member for files.
     add("location", result.place.ToString());
     add("path", result.path);

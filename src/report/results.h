@@ -63,6 +63,11 @@ struct Result : policy::ResultRow {
   const policy::PolicyInfo& info() const;
 };
 
+// The text format cuts a changed value that needs more columns than this.
+inline constexpr std::size_t kLongestChangedValue = 120;
+// Without -v, people see only a count if more exceptions than this are meant for other objects.
+inline constexpr std::size_t kMostUnmatchedExceptions = 3;
+
 // One member that a mutation added, changed or removed; values as JSON, empty when absent.
 struct Change {
   std::string path;
@@ -135,6 +140,7 @@ struct WriterOptions {
   std::optional<std::size_t> limit = {};
   bool show_passes = false;   // list passing results too, where failures alone are the default
   bool show_ignored = false;  // text: list findings that do not count
+  bool verbose = false;       // text: list the exceptions that are otherwise counted
   bool detailed = false;      // table: a message column
   bool is_file = false;       // its reader sees neither the exit status nor standard error
   bool as_json = false;       // report: JSON instead of YAML

@@ -248,10 +248,29 @@ class TextWriter final : public FileWriter {
     if (result.outcome == Outcome::kPass) return out;
     out += Wrapped(result.message, kTextColumn) + Source(result);
     if (!result.ignored.empty()) out += Wrapped("ignored: " + result.ignored, kTextColumn);
-    for (const std::string_view withheld : result.withheld_exceptions) {
-      out += Wrapped("not exempted by " + std::string(withheld), kTextColumn);
+    return out + WithheldText(result) + Advice(result, kTextColumn);
+  }
+
+  // Says why each exception has not exempted the object. If many are meant for other objects, they
+  // are only counted.
+  std::string WithheldText(const Result& result) const {
+    std::set<std::string_view> unmatched;
+    for (const policy::WithheldException& withheld : result.withheld_exceptions) {
+      if (withheld.is_mismatch) unmatched.insert(withheld.key());
     }
-    return out + Advice(result, kTextColumn);
+    for (const policy::WithheldException& withheld : result.withheld_exceptions) {
+      if (!withheld.is_mismatch) unmatched.erase(withheld.key());
+    }
+    if (options_.verbose || unmatched.size() <= kMostUnmatchedExceptions) unmatched.clear();
+    std::string out;
+    for (const policy::WithheldException& withheld : result.withheld_exceptions) {
+      if (!unmatched.contains(withheld.key()))
+        out += Wrapped("not exempted by " + std::string(withheld.text), kTextColumn);
+    }
+    if (unmatched.empty()) return out;
+    return out + Wrapped("not exempted by " + std::to_string(unmatched.size()) +
+                             " exceptions that do not match (-v lists them)",
+                         kTextColumn);
   }
 
   // Where the member is written, and which one it is.
@@ -428,8 +447,7 @@ class TextWriter final : public FileWriter {
   }
 
   static std::string Short(const std::string& json) {
-    constexpr std::size_t kMax = 120;
-    return Shortened(json, kMax);
+    return Shortened(json, kLongestChangedValue);
   }
 
   std::string SummaryLine(const Summary& summary) const {

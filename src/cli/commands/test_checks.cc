@@ -282,7 +282,8 @@ void ResponseBuilder::AddRow(const policy::ResultRow& row) {
   rule.message = row.message;
   rule.message_error = row.message_error;
   rule.exceptions.assign(row.exceptions.begin(), row.exceptions.end());
-  rule.withheld.assign(row.withheld_exceptions.begin(), row.withheld_exceptions.end());
+  for (const policy::WithheldException& withheld : row.withheld_exceptions)
+    rule.withheld.emplace_back(withheld.text);
   rule.mutates = !row.object.is_null();
   rule.generates = info.type->verb == policy::Verb::kGenerate;
   if (info.type->family == policy::Family::kNative && !response.rules.empty()) {

@@ -76,7 +76,9 @@ std::string_view ReasonToKeep(const std::string& path) {
   }
   if (is_report && stream.diagnostics().empty()) return {};
   if (!IsDataName(path) && !IsDataName(base::ResolveLinks(path).value_or(path))) return {};
-  const bool is_blank = project::FileText(path).find_first_not_of(" \t\r\n") == std::string::npos;
+  const std::optional<std::string> text = project::FileBytes(path);
+  if (!text) return "the file cannot be read";
+  const bool is_blank = text->find_first_not_of(" \t\r\n") == std::string::npos;
   return is_blank ? "" : "the file contains something other than a report";
 }
 
@@ -104,6 +106,7 @@ ResultOutputs::ResultOutputs(const Args& args, const input::SecretMask& secrets)
   options.as_json = args.report_as_json;
   options.now_ns = RunTime(args);
   options.stats = args.stats;
+  options.verbose = args.verbose;
   options.limit = args.limit;
 
   report::WriterOptions shown = options;

@@ -138,7 +138,13 @@ void Compare(const Value* before, const Value* after, const std::string& path, i
   change.path = path;
   if (before != nullptr) change.before = json::ToString(*before);
   if (after != nullptr) change.after = json::ToString(*after);
-  out.push_back(std::move(change));
+  if (change.after.size() <= report::kLongestChangedValue || depth >= kMaxDepth ||
+      (!after->is_map() && !after->is_list()))
+    return out.push_back(std::move(change));
+  // The output would cut this map or list, so each of its members becomes a change of its own.
+  if (before != nullptr && !before->is_null()) Compare(before, nullptr, path, depth, out);
+  const Value empty = after->is_map() ? Value::EmptyMap() : Value::List({});
+  Compare(&empty, after, path, depth, out);
 }
 
 // A file that was redirected to standard input (`-r - < web.yaml`), under a name that opens it

@@ -63,7 +63,8 @@ policy::ResultRow CopyOfRow(const policy::ResultRow& row, base::Arena& arena) {
   for (const auto& [name, text] : row.properties)
     properties.emplace_back(arena.CopyString(name), arena.CopyString(text));
   out.properties = properties;
-  out.exceptions = out.withheld_exceptions = out.used_exceptions = {};
+  out.exceptions = out.used_exceptions = {};
+  out.withheld_exceptions = {};
   return out;
 }
 

@@ -108,6 +108,33 @@ void DiagnosticSink::Add(const base::Error& error, input::Severity severity) {
   Give({severity, error}, true);
 }
 
+void DiagnosticSink::FoldWarnings(std::span<const FoldableWarning> warnings, std::size_t most) {
+  std::vector<const FoldableWarning*> counted;
+  std::map<std::string_view, std::size_t> sizes;
+  for (const FoldableWarning& one : warnings) {
+    if (!IsNew(one.warning) || IsExcused({input::Severity::kWarning, one.warning})) continue;
+    counted.push_back(&one);
+    if (!earlier_.contains(HashOfProblem(one.warning))) ++sizes[one.group];
+  }
+  std::erase_if(sizes, [&](const auto& group) {
+    return details_ || group.first.empty() || group.second <= most;
+  });
+  for (const FoldableWarning* one : counted) {
+    Give({input::Severity::kWarning, one->warning}, /*counts=*/true,
+         /*is_shown=*/!sizes.contains(one->group));
+  }
+  for (const auto& [group, size] : sizes) {
+    const base::Error count(base::ErrorCode::kNotFound,
+                            std::to_string(size) + " " + std::string(group) + " (-v lists them)");
+    Show({input::Severity::kWarning, count}, is_strict_);
+  }
+}
+
+void DiagnosticSink::Explain(const std::string& line) {
+  if (console_.problems != nullptr && !errors_only_ && explained_.insert(line).second)
+    Print(report::PrintableLine(line) + "\n");
+}
+
 void DiagnosticSink::Advice(const base::Error& error) {
   ++calls_;
   Give({input::Severity::kWarning, error}, false);
@@ -120,7 +147,7 @@ void DiagnosticSink::Announce(const base::Error& error) {
 }
 
 // Masked now: a writer may show it when the values are forgotten.
-void DiagnosticSink::Give(input::Diagnostic diagnostic, bool counts) {
+void DiagnosticSink::Give(input::Diagnostic diagnostic, bool counts, bool is_shown) {
   if (excuse_) {
     const std::size_t hash = HashOfProblem(diagnostic.error);
     if (earlier_.contains(hash)) return;
@@ -142,7 +169,7 @@ void DiagnosticSink::Give(input::Diagnostic diagnostic, bool counts) {
     ++(is_error ? errors_ : warnings_);
     KeepExample(diagnostic);
   }
-  Show(diagnostic, is_error || (counts && is_strict_));
+  if (is_shown) Show(diagnostic, is_error || (counts && is_strict_));
   if (writer_ != nullptr) writer_->Add(diagnostic);
 }
 

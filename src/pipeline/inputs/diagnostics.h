@@ -9,7 +9,9 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
+#include <string_view>
 #include <unordered_set>
 #include <utility>
 #include <vector>
@@ -26,6 +28,14 @@ namespace portcullis::pipeline {
 
 // `place: message` as the last lines of a run show it.
 std::string ExampleLine(const base::Error& error, bool is_whole);
+
+// A warning that people may see only as part of a count.
+struct FoldableWarning {
+  base::Error warning;
+  // The words after the count, such as "PolicyExceptions exempted nothing". If they are empty, the
+  // warning is always shown.
+  std::string_view group;
+};
 
 class DiagnosticSink {
  public:
@@ -76,6 +86,12 @@ class DiagnosticSink {
 
   void Error(const base::Error& error) { Add(error, input::Severity::kError); }
   void Warning(const base::Error& error) { Add(error, input::Severity::kWarning); }
+  // Works like Warning for each item. But if a group has more than `most` warnings, people see only
+  // their count, unless ShowDetails is on.
+  void FoldWarnings(std::span<const FoldableWarning> warnings, std::size_t most);
+  // Shows people a line about how the run works, once. It is no diagnostic, so it fails nothing,
+  // and no writer gets it.
+  void Explain(const std::string& line);
   // Keeps a use of something deprecated for `test --warnings-as-errors`, without showing it.
   void AddDeprecation(const base::Error& error) { deprecations_.push_back(error); }
   base::ErrorList TakeDeprecations() { return std::exchange(deprecations_, {}); }
@@ -115,7 +131,7 @@ class DiagnosticSink {
   bool IsFound(const std::string& file) const;
   // Whether warnings with this text were shown often enough.
   bool IsKnown(const std::string& text);
-  void Give(input::Diagnostic diagnostic, bool counts);
+  void Give(input::Diagnostic diagnostic, bool counts, bool is_shown = true);
   void KeepExample(const input::Diagnostic& diagnostic);
   void Show(const input::Diagnostic& diagnostic, bool is_cause);
   void Print(const std::string& text);
@@ -144,6 +160,7 @@ class DiagnosticSink {
   std::size_t warnings_ = 0;
   std::set<std::size_t> shown_;              // hashes
   std::map<std::string, std::size_t> told_;  // how often the text of a warning was there
+  std::set<std::string> explained_;          // the lines that Explain has shown
   std::size_t untold_ = 0;
   std::unordered_set<std::string> found_files_;
   FoundNotes found_notes_;

@@ -258,9 +258,9 @@ std::string Explainer::RowText(const policy::ResultRow& row) const {
   if (!row.binding.empty()) out += " binding " + report::PrintableLine(row.binding);
   if (!message.empty()) out += (row.binding.empty() ? " " : ": ") + message;
   out = report::Indent(out, 2, 0);
-  for (const std::string_view withheld : row.withheld_exceptions) {
+  for (const policy::WithheldException& withheld : row.withheld_exceptions) {
     out += "        not exempted by " +
-           report::PrintableLine(secrets_.Masked(std::string(withheld))) + "\n";
+           report::PrintableLine(secrets_.Masked(std::string(withheld.text))) + "\n";
   }
   return out;
 }

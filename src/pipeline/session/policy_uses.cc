@@ -36,12 +36,11 @@ void PolicyUses::Note(const policy::ResultRow& row, const input::SecretMask& sec
   // With an error, they stopped the policy.
   const auto used = row.outcome == policy::Outcome::kError ? row.exceptions : row.used_exceptions;
   exceptions_.insert(used.begin(), used.end());
-  for (const std::string_view text : row.withheld_exceptions) {
-    const std::size_t colon = text.find(": ");
-    if (colon != std::string_view::npos) {
-      withheld_.try_emplace(std::string(text.substr(0, colon)),
-                            secrets.Masked(std::string(text.substr(colon + 2))));
-    }
+  for (const policy::WithheldException& withheld : row.withheld_exceptions) {
+    const std::string_view key = withheld.key();
+    if (!withheld.is_mismatch) faulty_.emplace(key);
+    if (key != withheld.text && !withheld_.contains(key))
+      withheld_.emplace(key, secrets.Masked(std::string(withheld.text.substr(key.size() + 2))));
   }
 }
 
@@ -235,6 +234,32 @@ bool PolicyUses::ShowsNeedOf(const std::string& exception, const engine::PolicyS
   return true;
 }
 
+void PolicyUses::WarnOfUnusedExceptions(const engine::PolicySet& set, world::PolicySources& sources,
+                                        DiagnosticSink& sink) const {
+  std::vector<FoldableWarning> warnings;
+  for (const world::PolicySource& source : sources.all()) {
+    const input::Document& document = source.document;
+    if (document.role != input::DocumentRole::kException || !source.loaded) continue;
+    if (source.has_notes) continue;
+    const std::string_view ns = document.namespace_name();
+    const std::string key =
+        (ns.empty() ? "" : std::string(ns) + "/") + std::string(document.name());
+    if (exceptions_.contains(key) || (source.use.is_weighed && !ShowsNeedOf(key, set, sources)))
+      continue;
+    base::Error note(
+        base::ErrorCode::kNotFound,
+        "PolicyException " + key +
+            (source.use.is_weighed ? " is needed by no stored object" : " exempted nothing"));
+    if (const auto why = withheld_.find(key); why != withheld_.end()) note.hint = why->second;
+    note.span = document.Locate({});
+    const std::string_view group = source.use.is_weighed
+                                       ? "PolicyExceptions are needed by no stored object"
+                                       : "PolicyExceptions exempted nothing";
+    warnings.push_back({std::move(note), faulty_.contains(key) ? std::string_view() : group});
+  }
+  sink.FoldWarnings(warnings, report::kMostUnmatchedExceptions);
+}
+
 std::string PolicyUses::WarnUnused(const engine::PolicySet& set, world::PolicySources& sources,
                                    bool has_manifests, DiagnosticSink& sink) const {
   std::map<std::string, std::size_t> reasons;
@@ -281,23 +306,7 @@ std::string PolicyUses::WarnUnused(const engine::PolicySet& set, world::PolicySo
       sink.Warning(note);
     }
   }
-  for (const world::PolicySource& source : sources.all()) {
-    const input::Document& document = source.document;
-    if (document.role != input::DocumentRole::kException || !source.loaded) continue;
-    if (source.has_notes) continue;
-    const std::string_view ns = document.namespace_name();
-    const std::string key =
-        (ns.empty() ? "" : std::string(ns) + "/") + std::string(document.name());
-    if (exceptions_.contains(key) || (source.use.is_weighed && !ShowsNeedOf(key, set, sources)))
-      continue;
-    base::Error note(
-        base::ErrorCode::kNotFound,
-        "PolicyException " + key +
-            (source.use.is_weighed ? " is needed by no stored object" : " exempted nothing"));
-    if (const auto why = withheld_.find(key); why != withheld_.end()) note.hint = why->second;
-    note.span = document.Locate({});
-    sink.Warning(note);
-  }
+  WarnOfUnusedExceptions(set, sources, sink);
   const auto commonest =
       std::ranges::max_element(reasons, {}, [](const auto& reason) { return reason.second; });
   if (commonest == reasons.end() || commonest->second < 2) return {};

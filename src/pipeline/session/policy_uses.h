@@ -68,6 +68,8 @@ class PolicyUses final : public policy::SilenceObserver {
  private:
   bool ShowsNeedOf(const std::string& exception, const engine::PolicySet& set,
                    world::PolicySources& sources) const;
+  void WarnOfUnusedExceptions(const engine::PolicySet& set, world::PolicySources& sources,
+                              DiagnosticSink& sink) const;
   void WarnOfControllers(world::PolicySources& sources, DiagnosticSink& sink) const;
   // A rule or a binding, by where it is written: rules of a policy, and bindings, have names that
   // may be those of others.
@@ -93,6 +95,8 @@ class PolicyUses final : public policy::SilenceObserver {
   std::unordered_set<const policy::PolicyInfo*> excluded_;
   std::set<std::string, std::less<>> exceptions_;             // "namespace/name"
   std::map<std::string, std::string, std::less<>> withheld_;  // the same -> why, the first time
+  std::set<std::string, std::less<>>
+      faulty_;  // exceptions that were withheld for more than a mismatch
   std::unordered_map<const policy::PolicyInfo*, std::pair<policy::Silence, std::string>> silences_;
   std::unordered_map<const policy::PolicyInfo*, std::map<std::string, Part, std::less<>>> parts_;
   std::unordered_map<const policy::PolicyInfo*, Ignored> ignored_;  // errors under Ignore

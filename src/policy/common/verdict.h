@@ -53,6 +53,17 @@ struct Status {
 enum class Outcome : std::uint8_t { kPass, kFail, kWarn, kError, kSkip };
 std::string_view OutcomeName(Outcome outcome);
 
+// An exception that names a policy, and has not exempted the object from it.
+struct WithheldException {
+  std::string_view text;  // "namespace/name: reason"
+  // True if the exception is simply meant for other objects. It is false if the exception has
+  // expired, is faulty, or matches the object but asks for more.
+  bool is_mismatch = false;
+
+  std::string_view key() const { return text.substr(0, text.find(": ")); }
+};
+using WithheldList = base::ArenaVector<WithheldException>;
+
 // One line of a report.
 struct ResultRow {
   const PolicyInfo* policy = nullptr;
@@ -71,7 +82,7 @@ struct ResultRow {
   // Kyverno's kinds: exceptions that granted ("namespace/name"), why others did not, and what else
   // a report tells of the result (audit annotations, properties of exceptions).
   std::span<const std::string_view> exceptions;
-  std::span<const std::string_view> withheld_exceptions;  // "namespace/name: reason"
+  std::span<const WithheldException> withheld_exceptions;
   // Those that exempted the object or a part of it, whatever the result is.
   std::span<const std::string_view> used_exceptions;
   std::span<const TextPair> properties;

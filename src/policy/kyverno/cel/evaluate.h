@@ -97,7 +97,7 @@ struct Evaluation {
   explicit Evaluation(base::Arena& the_arena)
       : properties(base::ArenaAllocator<TextPair>(the_arena)),
         exceptions(base::ArenaAllocator<std::string_view>(the_arena)),
-        withheld(base::ArenaAllocator<std::string_view>(the_arena)),
+        withheld(base::ArenaAllocator<WithheldException>(the_arena)),
         used(base::ArenaAllocator<std::string_view>(the_arena)) {}
 
   bool matched = false;  // false: it says nothing, and the rest has no meaning
@@ -118,7 +118,7 @@ struct Evaluation {
   std::string_view value;
   TextPairs properties;
   TextList exceptions;      // those that excuse the object or stop the policy: "namespace/name"
-  TextList withheld;        // why others do not: "namespace/name: reason"
+  WithheldList withheld;    // why others do not
   TextList used;            // those that exempt the object or a part of it
   std::string_view reason;  // of a denial, which sets its HTTP code; may be empty
 

@@ -368,6 +368,7 @@ std::string_view ControlMessage(const Validation& control, PolicyActivation& act
 enum class Attempt : std::uint8_t {
   kGranted,
   kNotMatched,
+  kExpired,   // it counts as absent, whether or not it matches
   kWithheld,  // it matches, and one of its controls is false
   kUnusable,  // it matches, and is invalid or for another evaluation mode
   kError,
@@ -379,7 +380,7 @@ Attempt Try(const Attached& attached, const GrantRules& rules, PolicyActivation&
             base::Arena& arena, std::string_view& text, std::string_view& reason) {
   const PolicyException& exception = *attached.exception;
   // A tenant cannot read the server's log, so the denial must say why the exception does not hold.
-  const Attempt lapsed = exception.scope.tenant.empty() ? Attempt::kNotMatched : Attempt::kError;
+  const Attempt lapsed = exception.scope.tenant.empty() ? Attempt::kExpired : Attempt::kError;
   if (exception.expires_at_ns && rules.now_ns >= *exception.expires_at_ns) {
     text = arena.Join({"expired at ", exception.expires_at});
     return lapsed;
@@ -459,10 +460,12 @@ std::string_view PodMetadataAdvice(const Attached& attached, GrantRules rules) {
 void Withhold(const Attached& attached, Attempt result, std::string_view text,
               const GrantRules& rules, base::Arena& arena, Grants& out) {
   const PolicyException& exception = *attached.exception;
-  if (rules.explain)
-    out.withheld.push_back(
-        arena.Join({exception.key, ": ", text, PodMetadataAdvice(attached, rules)}));
-  if (result == Attempt::kNotMatched) return;
+  if (rules.explain) {
+    const std::string_view advice = PodMetadataAdvice(attached, rules);
+    out.withheld.push_back({.text = arena.Join({exception.key, ": ", text, advice}),
+                            .is_mismatch = result == Attempt::kNotMatched && advice.empty()});
+  }
+  if (result == Attempt::kNotMatched || result == Attempt::kExpired) return;
   if (rules.effect == Effect::kWrites) {
     if (out.stopped_by != nullptr) return;
     out.stopped_by = &exception;

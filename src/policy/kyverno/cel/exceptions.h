@@ -156,7 +156,7 @@ struct Grants {
         images(base::ArenaAllocator<std::string_view>(arena)),
         allowed_values(base::ArenaAllocator<std::string_view>(arena)),
         errors(base::ArenaAllocator<std::string_view>(arena)),
-        withheld(base::ArenaAllocator<std::string_view>(arena)) {}
+        withheld(base::ArenaAllocator<WithheldException>(arena)) {}
 
   bool full = false;         // the policy is not evaluated
   bool report_pass = false;  // of a full grant: report `pass`, not `skip`
@@ -168,8 +168,8 @@ struct Grants {
   // Effect::kWrites: the first exception that stops the policy, and the error that says so.
   const PolicyException* stopped_by = nullptr;
   std::string_view error;
-  TextList errors;    // of those that failed to evaluate: "namespace/name: reason"
-  TextList withheld;  // of all that grant nothing, in the same form
+  TextList errors;        // of those that failed to evaluate: "namespace/name: reason"
+  WithheldList withheld;  // of all that grant nothing
 };
 
 // `exceptions` refer to the policy.

@@ -67,7 +67,7 @@ Evaluation EvaluateWithoutContainers(
     out.exceptions.assign(keys.begin(), keys.end());
   } else if (out.outcome == Outcome::kFail) {
     out.withheld.insert(out.withheld.end(), grants->withheld.begin(), grants->withheld.end());
-    if (!decision.withheld.empty()) out.withheld.push_back(decision.withheld);
+    if (!decision.withheld.empty()) out.withheld.push_back({decision.withheld});
     if (!grants->errors.empty())
       out.properties = WithFailedExceptions(out.properties, grants->errors, arena);
     if (!grants->control_message.empty()) {

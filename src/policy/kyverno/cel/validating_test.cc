@@ -242,7 +242,7 @@ TEST_F(ValidatingPolicies, ControlsOnlyMatterToWhatFails) {
   AddException("e", "validations: [{expression: 'false', message: control}]");
   EXPECT_EQ(Evaluate(kValidatingPod), std::vector<std::string>{"pass : success"});
   ASSERT_EQ(verdict_.rows[0].withheld_exceptions.size(), 1U);
-  EXPECT_EQ(verdict_.rows[0].withheld_exceptions[0], "ns/e: control");
+  EXPECT_EQ(verdict_.rows[0].withheld_exceptions[0].text, "ns/e: control");
 }
 
 TEST_F(ValidatingPolicies, ControllersAreJudgedByTheirTemplates) {

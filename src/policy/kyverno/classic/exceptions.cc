@@ -166,27 +166,30 @@ std::string_view StoppedBy(const Exception& exception, std::string_view why, bas
   return arena.Join({"stopped by PolicyException ", exception.Key(), ": ", why});
 }
 
-TextList WithheldExceptions(std::span<const std::shared_ptr<const Exception>> exceptions,
-                            const ExceptedRule& rule, std::span<const std::string_view> named,
-                            const Subject& subject, Context& context) {
+WithheldList WithheldExceptions(std::span<const std::shared_ptr<const Exception>> exceptions,
+                                const ExceptedRule& rule, std::span<const std::string_view> named,
+                                const Subject& subject, Context& context) {
   base::Arena& arena = context.arena();
-  TextList out{base::ArenaAllocator<std::string_view>(arena)};
+  WithheldList out{base::ArenaAllocator<WithheldException>(arena)};
   TenantBudget budget;
   for (const auto& exception : exceptions) {
     if (!exception->scope.Covers(context.request().request)) continue;
-    const auto say = [&](std::initializer_list<std::string_view> why) {
-      out.push_back(arena.Join({exception->Key(), ": ", arena.Join(why)}));
+    const auto ask = [&] { return Ask(*exception, rule, subject, context, budget, true); };
+    const auto say = [&](const ExceptionAnswer& answer,
+                         std::initializer_list<std::string_view> why) {
+      out.push_back({.text = arena.Join({exception->Key(), ": ", arena.Join(why)}),
+                     .is_mismatch = answer.state == ExceptionAnswer::State::kNotMatched});
     };
     if (!exception->Names(rule.policy, rule.name)) {
       const auto other = std::ranges::find_if(
           named, [&](std::string_view name) { return exception->Names(rule.policy, name); });
       if (other == named.end()) continue;
-      say({"it names the rule ", *other, ", which for a ", subject.kind.kind, " is called ",
-           rule.name});
+      say(ask(), {"it names the rule ", *other, ", which for a ", subject.kind.kind, " is called ",
+                  rule.name});
       continue;
     }
-    const ExceptionAnswer answer = Ask(*exception, rule, subject, context, budget, true);
-    if (answer.state != ExceptionAnswer::State::kApplies) say({answer.why});
+    const ExceptionAnswer answer = ask();
+    if (answer.state != ExceptionAnswer::State::kApplies) say(answer, {answer.why});
   }
   return out;
 }

@@ -88,9 +88,9 @@ std::string_view StoppedBy(const Exception& exception, std::string_view why, bas
 
 // Why those that are about this rule do not excuse the object: "namespace/name: reason". `named`:
 // what else the rule is called for other kinds of objects, for exceptions that name that instead.
-TextList WithheldExceptions(std::span<const std::shared_ptr<const Exception>> exceptions,
-                            const ExceptedRule& rule, std::span<const std::string_view> named,
-                            const Subject& subject, Context& context);
+WithheldList WithheldExceptions(std::span<const std::shared_ptr<const Exception>> exceptions,
+                                const ExceptedRule& rule, std::span<const std::string_view> named,
+                                const Subject& subject, Context& context);
 
 // "namespace/name, namespace/name".
 std::string KeysOf(std::span<const Exception* const> exceptions);

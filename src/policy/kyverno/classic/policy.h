@@ -50,7 +50,7 @@ struct RuleResult {
   std::optional<std::string_view> coarse_path = {};  // see ResultRow
   std::span<const TextPair> properties;
   std::span<const std::string_view> exceptions;  // that excuse the object
-  std::span<const std::string_view> withheld;    // and why others do not
+  std::span<const WithheldException> withheld;   // and why others do not
   // Those that exempt the object or a part of it, if they are not `exceptions`.
   std::optional<std::span<const std::string_view>> used;
   // Mutations: the object as the rule leaves it.

@@ -462,7 +462,7 @@ void PolicyRun::ExplainExceptions(const Rule& rule, const Subject& subject, Rule
     const bool same = other->computed.source == rule.computed.source;
     if (same && other->name != rule.name) named.push_back(other->name);
   }
-  const TextList withheld =
+  const WithheldList withheld =
       WithheldExceptions(policy_.exceptions, AsExcepted(rule), named, subject, context_);
   for (RuleResult& result : out) result.withheld = withheld;
 }

@@ -94,7 +94,9 @@ class RepeatedValidation {
         granted.push_back(&exception->scope);
       } else if (!answer.why.empty()) {
         const std::string_view why = request.arena.Join({exception->scope.key, ": ", answer.why});
-        if (explains) withheld_.push_back(why);
+        if (explains)
+          withheld_.push_back(
+              {.text = why, .is_mismatch = answer.state == ExceptionAnswer::State::kNotMatched});
         if (answer.state == ExceptionAnswer::State::kError) errors_.push_back(why);
       }
     }
@@ -128,7 +130,7 @@ class RepeatedValidation {
       if (!errors_.empty())
         // NOLINTNEXTLINE(bugprone-dangling-handle): the items are in the arena
         result.properties = WithFailedExceptions(result.properties, errors_, arena);
-      if (!decision.withheld.empty()) withheld_.push_back(decision.withheld);
+      if (!decision.withheld.empty()) withheld_.push_back({decision.withheld});
       withheld_.insert(withheld_.end(), result.withheld.begin(), result.withheld.end());
       result.withheld = withheld_;
     }
@@ -149,7 +151,7 @@ class RepeatedValidation {
   const std::string key_ = policy_.Key();
   std::vector<const Exception*> exceptions_;
   TextList errors_{base::ArenaAllocator<std::string_view>(context_.arena)};
-  TextList withheld_{base::ArenaAllocator<std::string_view>(context_.arena)};
+  WithheldList withheld_{base::ArenaAllocator<WithheldException>(context_.arena)};
 };
 
 }  // namespace

@@ -42,7 +42,7 @@ std::string ImageOfSelector(const ContainerSelector& selector) {
 }  // namespace
 
 void ExplainOtherImages(std::span<const ExceptionScope* const> exceptions,
-                        const RequestContext& context, TextList& withheld) {
+                        const RequestContext& context, WithheldList& withheld) {
   if (!context.explain_failures || exceptions.empty()) return;
   const std::vector<doc::Value> containers = ContainersOfWorkload(context.request.object);
   for (const ExceptionScope* exception : exceptions) {
@@ -56,9 +56,10 @@ void ExplainOtherImages(std::span<const ExceptionScope* const> exceptions,
       if (meant == exception->containers.end() ||
           std::ranges::any_of(exception->containers, matches))
         continue;
-      withheld.push_back(context.arena.Join(
+      const std::string_view text = context.arena.Join(
           {exception->key, ": the container ", container.StringAt("name"), " has the image ",
-           container.StringAt("image"), ", but the exception is for ", ImageOfSelector(*meant)}));
+           container.StringAt("image"), ", but the exception is for ", ImageOfSelector(*meant)});
+      withheld.push_back({.text = text, .is_mismatch = true});
     }
   }
 }

@@ -15,7 +15,7 @@ namespace portcullis::policy::kyverno {
 // Adds "namespace/name: reason" to `withheld` for each container that an exception is meant for,
 // but whose image does not match. It adds nothing unless `context.explain_failures` is set.
 void ExplainOtherImages(std::span<const ExceptionScope* const> exceptions,
-                        const RequestContext& context, TextList& withheld);
+                        const RequestContext& context, WithheldList& withheld);
 
 }  // namespace portcullis::policy::kyverno
 
