@@ -4,10 +4,11 @@ import json
 import os
 import shlex
 import shutil
+import subprocess
 from unittest import mock
 
 from policy_samples import deny, with_spec
-from scenario import PINNED, ROUNDS, Scenario, classic, deployment, dump, native, obj, pod, validating
+from scenario import BINARY, PINNED, ROUNDS, Scenario, classic, deployment, dump, native, obj, pod, validating
 
 FLUX = "kustomize.toolkit.fluxcd.io/v1"
 ALLOW_FILES = "-c protocol.file.allow=always"
@@ -284,7 +285,27 @@ class Branch(Scenario):
                 self.remove(path) if new is None else self.write(path, new)
                 self.write("apps/harmless.yaml", pod("harmless"))
                 self.assertEqual(("pinned", "old") in self.findings("--changed-since HEAD"), is_whole)
+                line = f"--changed-since evaluates everything, because {path} "
+                command = f"apply {self.options} --changed-since HEAD"
+                if is_whole:
+                    self.assertNotIn("evaluates everything", self.cli(command + " -o json", None, line))
+                else:
+                    self.cli(command, None, absent="evaluates everything")
                 self.remove("apps/harmless.yaml")
+
+    def test_each_reason_to_evaluate_everything_names_its_file(self):
+        start = self.root
+        for edit, flags, file in (
+            ("submodule policy", "", "vendor/policies/named.yaml"),
+            ("deleted from an expanded pattern", "", "expanded/pid.json"),
+            ("submodule namespace", "", "vendor/apps/team.yaml"),
+            ("variable of a namespace", "", "flux/inner.yaml"),
+            ("built namespace", "--render", "apps/built/kustomization.yaml"),
+        ):
+            self.root = self.directory / edit
+            shutil.copytree(start, self.root, symlinks=True)
+            self.edits()[edit]()
+            self.cli(f"apply {self.options} --changed-since main {flags}", 1, f"everything, because {file} ")
 
     def test_a_deleted_workload_counts_if_a_policy_may_look_it_up(self):
         self.write("policies/looks-up.yaml", LOOKS_UP)
@@ -334,3 +355,18 @@ class Branch(Scenario):
         (self.directory / "bin/git").chmod(0o755)
         with mock.patch.dict(os.environ, PATH=f"{self.directory}/bin:{os.environ['PATH']}"):
             self.cli(f"apply {self.options} --changed-since main", 2, "ownership", absent="unknown git revision")
+
+
+class Reason(Scenario):
+    def test_it_fails_nothing_and_is_shown_once_for_all_environments(self):
+        environments = {name: {"resources": [name]} for name in ("dev", "prod")}
+        self.write("portcullis.yaml", {"policies": ["policy.yaml"], "strict": True, "environments": environments})
+        self.write("policy.yaml", PINNED)
+        for name in environments:
+            self.write(f"{name}/pod.yaml", pod())
+        for command in "init -q", "add -A", "commit -q -m start":
+            self.git(command)
+        self.write("policy.yaml", PINNED, "# a comment\n")
+        words = [BINARY, "apply", "--changed-since", "HEAD"]
+        done = subprocess.run(words, cwd=self.root, capture_output=True, text=True, check=True)
+        self.assertRegex(done.stderr, r"\A--changed-since evaluates everything, because policy.yaml .*\n\Z")

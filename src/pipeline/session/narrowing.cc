@@ -45,20 +45,33 @@ std::vector<std::string> SharedPathsOf(Options options) {
   return paths;
 }
 
-bool HaveSharedInputsChanged(const Options& options, const Inputs& inputs,
-                             const ChangedFiles& changed) {
-  const auto has_changed = [&](const std::string& path) {
+// Returns the first path for which `holds` is true, or an empty string.
+template <typename Paths, typename Predicate>
+std::string FirstPath(const Paths& paths, const Predicate& holds) {
+  const auto found = std::ranges::find_if(paths, holds);
+  return found == paths.end() ? std::string() : std::string(*found);
+}
+
+// Returns a changed input other than a manifest, such as a policy, or an empty string.
+std::string ChangedSharedInput(const Options& options, const Inputs& inputs,
+                               const ChangedFiles& changed) {
+  for (const input::InputFile& file : inputs.FilesBesideResources()) {
+    if (!file.text && changed.Contains(file.path)) return file.path;
+  }
+  for (const std::string& path : SharedPathsOf(options)) {
     // A glob no longer matches a deleted file, so also look for deletions below its fixed part.
-    return changed.Contains(path) || project::HasAtOrBelow(changed.deleted(), FixedPartOf(path));
-  };
-  const auto is_configuration = [](const std::string& file) {
+    const std::string place = FixedPartOf(path);
+    const auto is_below = [&](const std::string& file) {
+      return project::IsAtOrBelow(file, place);
+    };
+    if (std::string file = FirstPath(changed.deleted(), is_below); !file.empty()) return file;
+    if (!changed.Contains(path)) continue;
+    const std::string file = FirstPath(changed.files(), is_below);
+    return file.empty() ? path : file;
+  }
+  return FirstPath(changed.deleted(), [](const std::string& file) {
     return file.ends_with("/portcullis.yaml") || file.ends_with("/portcullis.yml");
-  };
-  return std::ranges::any_of(SharedPathsOf(options), has_changed) ||
-         std::ranges::any_of(changed.deleted(), is_configuration) ||
-         std::ranges::any_of(inputs.FilesBesideResources(), [&](const input::InputFile& file) {
-           return !file.text && changed.Contains(file.path);
-         });
+  });
 }
 
 void NoteUntrackedInputs(const Inputs& inputs, const ChangedFiles& changed, DiagnosticSink& sink) {
@@ -121,12 +134,12 @@ class OldManifests {
   project::PathSet with_diagnostics_;
 };
 
-// Returns true if the branch deleted a file that may have affected other manifests' results. The
+// Returns a deleted file that may have affected other manifests' results, or an empty string. The
 // current inputs cannot show whether the file was an input, because a shell glob or a symbolic link
 // may have led to it. So a deleted file is harmless only if it was below the resource paths and
 // held only workloads.
-bool HasDeletedInput(const project::PathSet& places, const world::Builder& builder,
-                     const ChangedFiles& changed, const OldManifests& old) {
+std::string DeletedInput(const project::PathSet& places, const world::Builder& builder,
+                         const ChangedFiles& changed, const OldManifests& old) {
   const auto may_matter = [&](const ChangedFiles::OldFile& file) {
     const auto holds = [&](const std::string& place) {
       return project::IsAtOrBelow(file.path, place);
@@ -142,14 +155,16 @@ bool HasDeletedInput(const project::PathSet& places, const world::Builder& build
   const auto is_kustomization = [](const std::string& file) {
     return project::IsKustomizationName(file);  // `Kustomization` has no extension
   };
-  return std::ranges::any_of(old.files(), may_matter) ||
-         std::ranges::any_of(old.documents(), may_be_read) ||
-         std::ranges::any_of(changed.deleted(), is_kustomization);
+  if (const auto file = std::ranges::find_if(old.files(), may_matter); file != old.files().end())
+    return file->path;
+  const auto document = std::ranges::find_if(old.documents(), may_be_read);
+  if (document != old.documents().end()) return std::string(document->input);
+  return FirstPath(changed.deleted(), is_kustomization);
 }
 
-// Returns true if reading the old text of an edited manifest gives a diagnostic, so that the file
-// may have had objects that `old` lacks. Files of other tools, such as CI workflows, do not count.
-bool HasUnreadableOldManifest(const input::DocumentStream& resources, const OldManifests& old) {
+// Returns an edited manifest whose old text gives a diagnostic, so that it may have had objects
+// that `old` lacks, or an empty string. Files of other tools, such as CI workflows, do not count.
+std::string UnreadableOldManifest(const input::DocumentStream& resources, const OldManifests& old) {
   project::PathSet suspects;
   for (const ChangedFiles::OldFile& file : old.files()) {
     const auto may_be_manifest = [&file](std::string_view text) {
@@ -161,24 +176,25 @@ bool HasUnreadableOldManifest(const input::DocumentStream& resources, const OldM
         (may_be_manifest(file.text.value_or("")) || may_be_manifest(project::FileText(file.path))))
       suspects.insert(file.path);
   }
-  return !suspects.empty() &&
-         std::ranges::any_of(resources.files(), [&](const input::InputFile& file) {
-           return suspects.contains(project::SourcePath(file.path));
-         });
+  if (suspects.empty()) return {};
+  for (const input::InputFile& file : resources.files()) {
+    if (std::string path = project::SourcePath(file.path); suspects.contains(path)) return path;
+  }
+  return {};
 }
 
-// Returns true if the objects that the run keeps for lookups differ in any file that is not proven
-// to be unchanged. Rendered objects are not compared.
-bool HaveKeptObjectsChanged(const project::PathSet& places, const world::Builder& builder,
-                            input::DocumentStream& resources, const ChangedFiles& changed,
-                            const OldManifests& old) {
+// Returns a file that is not proven to be unchanged, and in which the objects that the run keeps
+// for lookups differ, or an empty string. Rendered objects are not compared.
+std::string FileWithOtherKeptObjects(const project::PathSet& places, const world::Builder& builder,
+                                     input::DocumentStream& resources, const ChangedFiles& changed,
+                                     const OldManifests& old) {
   const auto is_among_resources = [&](std::string_view path) {
     return std::ranges::any_of(places, [path](const std::string& place) {
       return project::IsAtOrBelow(path, place) || project::IsAtOrBelow(place, path);
     });
   };
   for (const ChangedFiles::OldFile& file : old.files()) {
-    if (!file.text && is_among_resources(file.path)) return true;
+    if (!file.text && is_among_resources(file.path)) return file.path;
   }
   std::map<std::string, std::vector<std::string>> before;
   std::map<std::string, std::vector<std::string>> after;
@@ -192,18 +208,25 @@ bool HaveKeptObjectsChanged(const project::PathSet& places, const world::Builder
       after[project::AbsolutePath(file)].push_back(json::ToString(document.written));
   }
   resources.Rewind();
-  return before != after;
+  const auto [was, is] = std::ranges::mismatch(before, after);
+  if (was == before.end()) return is == after.end() ? std::string() : is->first;
+  return is == after.end() ? was->first : std::min(was->first, is->first);
 }
 
-// Returns true if a Helm or Kustomize build may have changed. Policies may look up the objects that
-// it now renders, or no longer renders.
-bool MayRenderOtherObjects(Inputs& inputs, const input::DocumentStream& resources,
-                           const ChangedFiles& changed) {
-  const auto has_changed_source = [&](const input::InputFile& file) {
-    return project::IsRendered(file.path) && changed.Contains(project::SourcePath(file.path));
-  };
-  return std::ranges::any_of(resources.files(), has_changed_source) ||
-         project::HasChangedBuild(changed, inputs.reader().index(), inputs.reader().variables());
+// Returns a changed file that a Helm or Kustomize build may read, or an empty string. Policies may
+// look up the objects that the build now renders, or no longer renders.
+std::string ChangedSourceOfBuild(Inputs& inputs, const input::DocumentStream& resources,
+                                 const ChangedFiles& changed) {
+  for (const input::InputFile& file : resources.files()) {
+    if (!project::IsRendered(file.path)) continue;
+    const std::string source = project::SourcePath(file.path);
+    if (!changed.Contains(source)) continue;
+    const std::string below = FirstPath(changed.files(), [&](const std::string& path) {
+      return project::IsAtOrBelow(path, source);
+    });
+    return below.empty() ? source : below;
+  }
+  return project::ChangedFileOfBuild(changed, inputs.reader().index(), inputs.reader().variables());
 }
 
 }  // namespace
@@ -218,28 +241,47 @@ std::optional<Narrowing> Narrowing::Of(const Options& options, Inputs& inputs,
   project::RepositoryReader& reader = inputs.reader();
   Narrowing out(reader, std::move(found).value());
   ChangedFiles& changed = out.changed_;
-  if (HaveSharedInputsChanged(options, inputs, changed)) return std::nullopt;
+  // Returns true, and says why, if there is such a file.
+  const auto affects_all = [&](std::string_view file, std::string_view why) {
+    if (file.empty()) return false;
+    sink.Explain("--changed-since evaluates everything, because " +
+                 project::ShownPath(project::SourcePath(file)) + " " + std::string(why));
+    return true;
+  };
+  if (affects_all(ChangedSharedInput(options, inputs, changed),
+                  "has changed, and is an input for all manifests"))
+    return std::nullopt;
   const OldManifests old(changed);
   const project::PathSet places = PlacesOfResources(options, resources);
-  if (HasDeletedInput(places, inputs.builder(), changed, old) ||
-      HasUnreadableOldManifest(resources, old))
+  if (affects_all(DeletedInput(places, inputs.builder(), changed, old),
+                  "was deleted, and may have affected other manifests") ||
+      affects_all(UnreadableOldManifest(resources, old),
+                  "has changed, and its earlier text cannot be read"))
     return std::nullopt;
   std::vector<input::Document> old_releases;
+  std::string_view old_variables;  // a changed file that had a ConfigMap or Secret
   for (const input::Document& document : old.documents()) {
     if (project::IsRelease(document.api_version, document.kind)) old_releases.push_back(document);
-    if (document.kind == "ConfigMap" || document.kind == "Secret") out.may_lack_variables_ = true;
+    if (document.kind == "ConfigMap" || document.kind == "Secret") old_variables = document.input;
   }
+  out.may_lack_variables_ = !old_variables.empty();
   if (reader.renders() &&
-      (!old_releases.empty() || MayRenderOtherObjects(inputs, resources, changed)))
+      affects_all(old_releases.empty() ? ChangedSourceOfBuild(inputs, resources, changed)
+                                       : std::string(old_releases.front().input),
+                  "has changed, and may affect what is rendered"))
     return std::nullopt;
-  if (HaveKeptObjectsChanged(places, inputs.builder(), resources, changed, old))
+  if (affects_all(FileWithOtherKeptObjects(places, inputs.builder(), resources, changed, old),
+                  "may have changed an object that other results depend on"))
     return std::nullopt;
   out.redeployed_ =
       project::AddIncludedFiles(changed, old_releases, reader.index(), reader.variables());
   const std::set<std::string>& substituted = inputs.substituted_files();
-  if (std::ranges::any_of(substituted, [&](const std::string& file) {
-        return out.may_lack_variables_ || changed.Contains(file);
-      }))
+  constexpr std::string_view kOfVariables =
+      "may have changed the Flux variables of an object that other results depend on";
+  if (affects_all(substituted.empty() ? std::string_view() : old_variables, kOfVariables) ||
+      affects_all(
+          FirstPath(substituted, [&](const std::string& file) { return changed.Contains(file); }),
+          kOfVariables))
     return std::nullopt;
   NoteUntrackedInputs(inputs, changed, sink);
   return out;

@@ -19,8 +19,8 @@ namespace portcullis::pipeline {
 
 class Narrowing {
  public:
-  // Returns nullopt if all manifests must be evaluated. `inputs` must already be built, and must
-  // outlive the result. Rewinds `resources`.
+  // Returns nullopt if all manifests must be evaluated, and then tells `sink` why. `inputs` must
+  // already be built, and must outlive the result. Rewinds `resources`.
   static std::optional<Narrowing> Of(const Options& options, Inputs& inputs,
                                      input::DocumentStream& resources, DiagnosticSink& sink);
 

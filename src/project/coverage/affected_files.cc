@@ -41,17 +41,18 @@ std::set<std::string> PartsOfChangedBuilds(const ChangedFiles& changed, Graph& g
   return parts;
 }
 
-// Returns true if the release's file has changed, or a file that defines the variables that a
-// parent Flux Kustomization substitutes in the release.
-bool HasReleaseChanged(const GitOpsIndex::Object& release, const ChangedFiles& changed,
-                       FluxVariables& variables) {
-  const auto has_changed = [&](const std::string& file) { return changed.Contains(file); };
+// Returns the release's file if it has changed, or else a changed file that defines the variables
+// that a parent Flux Kustomization substitutes in the release. Otherwise the result is empty.
+std::string ChangedFileOfRelease(const GitOpsIndex::Object& release, const ChangedFiles& changed,
+                                 FluxVariables& variables) {
+  if (changed.Contains(release.path)) return release.path;
   base::Arena arena;
-  return has_changed(release.path) ||
-         std::ranges::any_of(variables.VariantsByScope(release.document, arena),
-                             [&](const Substituted& variant) {
-                               return std::ranges::any_of(variant.scope->files, has_changed);
-                             });
+  for (const Substituted& variant : variables.VariantsByScope(release.document, arena)) {
+    for (const std::string& file : variant.scope->files) {
+      if (changed.Contains(file)) return file;
+    }
+  }
+  return {};
 }
 
 }  // namespace
@@ -73,7 +74,7 @@ PathSet AddIncludedFiles(ChangedFiles& changed, std::span<const input::Document>
   // A release may deploy further releases.
   std::vector<GitOpsIndex::Object> waiting = index.Releases();
   const auto follow = [&](const GitOpsIndex::Object& release) {
-    if (!HasReleaseChanged(release, changed, variables)) return false;
+    if (ChangedFileOfRelease(release, changed, variables).empty()) return false;
     add_deployed(release.document);
     return true;
   };
@@ -81,22 +82,28 @@ PathSet AddIncludedFiles(ChangedFiles& changed, std::span<const input::Document>
   return added;
 }
 
-bool HasChangedBuild(const ChangedFiles& changed, GitOpsIndex& index, FluxVariables& variables) {
-  const auto is_in_build = [](const std::string& file) {
-    return DefinesBuild(file) || LiesInChart(file);
-  };
-  if (std::ranges::any_of(changed.files(), is_in_build)) return true;
-  const auto has_changed = [&](const std::string& path) {
-    return !IsDirectory(path) && changed.Contains(path);
+std::string ChangedFileOfBuild(const ChangedFiles& changed, GitOpsIndex& index,
+                               FluxVariables& variables) {
+  for (const std::string& file : changed.files()) {
+    if (DefinesBuild(file) || LiesInChart(file)) return file;
+  }
+  const auto first_changed = [&](const auto& paths) {
+    const auto found = std::ranges::find_if(paths, [&](const std::string& path) {
+      return !IsDirectory(path) && changed.Contains(path);
+    });
+    return found == paths.end() ? std::string() : *found;
   };
   Graph& graph = index.graph();
   for (const std::string& directory : graph.Kustomizations()) {
-    if (std::ranges::any_of(KustomizeBuild(graph, directory, {}).paths(), has_changed)) return true;
+    std::string file = first_changed(KustomizeBuild(graph, directory, {}).paths());
+    if (!file.empty()) return file;
   }
-  return std::ranges::any_of(std::vector(index.Releases()), [&](const GitOpsIndex::Object& one) {
-    return HasReleaseChanged(one, changed, variables) ||
-           std::ranges::any_of(ValuesOf(one.document, index, variables).files, has_changed);
-  });
+  for (const GitOpsIndex::Object& release : std::vector(index.Releases())) {
+    std::string file = ChangedFileOfRelease(release, changed, variables);
+    if (file.empty()) file = first_changed(ValuesOf(release.document, index, variables).files);
+    if (!file.empty()) return file;
+  }
+  return {};
 }
 
 }  // namespace portcullis::project

@@ -5,6 +5,7 @@
 // Flux or Argo CD object that deploys other objects. Not thread-safe.
 
 #include <span>
+#include <string>
 
 #include "input/document.h"
 #include "project/git/revisions.h"
@@ -19,8 +20,10 @@ namespace portcullis::project {
 PathSet AddIncludedFiles(ChangedFiles& changed, std::span<const input::Document> old_releases,
                          GitOpsIndex& index, FluxVariables& variables);
 
-// Returns false only if no chart, kustomization or release reads a changed file.
-bool HasChangedBuild(const ChangedFiles& changed, GitOpsIndex& index, FluxVariables& variables);
+// Returns a changed file that a chart, kustomization or release may read. The result is empty only
+// if there is none.
+std::string ChangedFileOfBuild(const ChangedFiles& changed, GitOpsIndex& index,
+                               FluxVariables& variables);
 
 }  // namespace portcullis::project
 
