@@ -5,6 +5,8 @@
 
 #include <algorithm>
 #include <initializer_list>
+#include <map>
+#include <utility>
 
 #include "absl/strings/str_replace.h"
 #include "base/arena.h"
@@ -53,6 +55,21 @@ bool IsFieldThatMayBeFalse(std::string_view operand, const KnownVariables& varia
   return ValueOfJmespath(operand, variables).MayBeBoolean();
 }
 
+// Returns the `c` of `a.b.c`, or an empty string if the expression does not end in a key.
+std::string LastKeyOf(std::string_view expression) {
+  using jmespath::syntax::Kind;
+  const auto tree = jmespath::syntax::Parse(expression);
+  if (!tree.ok()) return {};
+  const jmespath::syntax::Node* node = &(*tree)->root();
+  while (node->kind == Kind::kSubexpression) node = node->children.back();
+  return node->kind == Kind::kField ? std::string(node->name) : std::string();
+}
+
+// A parsed expression has a placeholder in place of each nested variable.
+std::string WithVariablesShown(const std::string& advice) {
+  return absl::StrReplaceAll(advice, {{std::string(jmespath::kHole), "{{ ... }}"}});
+}
+
 void AddConfigMapVariables(const doc::Value& scope, KnownVariables& variables) {
   for (const doc::Value& entry : doc::Items(scope, "context")) {
     if (!doc::FieldAt(entry, "configMap").is_map()) continue;
@@ -76,15 +93,31 @@ KnownVariables VariablesAt(const doc::Value& policy, doc::PathView path, const M
   return variables;
 }
 
-std::string WithNeutralDefault(std::string_view field, const KnownVariables& variables) {
+bool IsNumericField(std::string_view field, const KnownVariables& variables) {
+  using enum schema::NodeKind;
+  const Members value = ValueOfJmespath(field, variables);
+  return value.Is(kInteger) || value.Is(kNumber) || value.Is(kQuantity) || value.Is(kIntOrString);
+}
+
+bool IsTextOrBooleanField(std::string_view field, const KnownVariables& variables) {
+  const Members value = ValueOfJmespath(field, variables);
+  return value.Is(schema::NodeKind::kString) || value.Is(schema::NodeKind::kBoolean);
+}
+
+std::string WithDefault(std::string_view field, const KnownVariables& variables,
+                        bool is_used_as_number) {
   using schema::NodeKind;
   const Members value = ValueOfJmespath(field, variables);
   const std::string text(field);
-  if (IsFieldThatMayBeFalse(field, variables))
-    return "not_null(" + text + (value.omits_zero() ? ", `false`)" : ", '')");
   if (value.is_list()) return text + " || `[]`";
   if (value.Is(NodeKind::kMap) || value.Is(NodeKind::kObject)) return text + " || `{}`";
-  return text + (value.Is(NodeKind::kInteger) && value.omits_zero() ? " || `0`" : " || ''");
+  if (value.omits_zero())
+    return value.Is(NodeKind::kInteger) ? text + " || `0`" : "not_null(" + text + ", `false`)";
+  const bool is_number =
+      IsNumericField(field, variables) || (is_used_as_number && !value.Is(NodeKind::kBoolean));
+  const std::string fallback(is_number ? kDefaultPlaceholder : "''");
+  return IsFieldThatMayBeFalse(field, variables) ? "not_null(" + text + ", " + fallback + ")"
+                                                 : text + " || " + fallback;
 }
 
 std::vector<std::string_view> OrOperandsAt(std::string_view source, std::size_t offset) {
@@ -130,27 +163,46 @@ std::string AdviceToKeepFalse(std::span<const std::string_view> fields, std::str
     return IsFieldThatMayBeFalse(field, variables);
   };
   if (std::ranges::none_of(fields, may_be_false)) return {};
-  // A parsed expression has a placeholder in place of each nested variable.
-  const auto shown = [](const std::string& advice) {
-    return absl::StrReplaceAll(advice, {{std::string(jmespath::kHole), "{{ ... }}"}});
-  };
   const auto call = [&](std::string_view last) {
-    return shown("`not_null(" + base::Join(fields) + ", " + std::string(last) + ")`");
+    std::vector<std::string_view> operands(fields.begin(), fields.end());
+    operands.push_back(last);
+    return AdviceToWriteNotNull(operands);
   };
-  // Between two boolean fields, `||` may be meant as a logical OR.
+  if (HasBooleanFallback(fields, variables, /*is_used_as_boolean=*/true)) return call(fallback);
+  // Between two different boolean fields, `||` may be meant as a logical OR.
   if (fields.size() > 1) {
-    return "write " + call(fallback) + " for the first field that is set, or `" +
-           shown(base::Join(fields, " || ")) + " || `false`` to test whether any is true";
+    return call(fallback) + " for the first field that is set, or `" +
+           WithVariablesShown(base::Join(fields, " || ")) +
+           " || `false`` to test whether any is true";
   }
   const Members value = ValueOfJmespath(fields.front(), variables);
   if (value.omits_zero())
-    return "write " + call("`false`") + ", because the API server omits this field if it is false";
+    return call("`false`") + ", because the API server omits this field if it is false";
   const bool may_be_string = !value.Is(schema::NodeKind::kBoolean);
-  if (!may_be_string || fallback == "''" || fallback.starts_with('`'))
-    return "write " + call(fallback);
-  return "write " + call(fallback) + ", or `" +
-         shown(std::string(fields.front()) + " || " + std::string(fallback)) +
+  if (!may_be_string || fallback == "''" || fallback.starts_with('`')) return call(fallback);
+  return call(fallback) + ", or `" +
+         WithVariablesShown(std::string(fields.front()) + " || " + std::string(fallback)) +
          "` if the field is a string";
+}
+
+bool HasBooleanFallback(std::span<const std::string_view> operands, const KnownVariables& variables,
+                        bool is_used_as_boolean) {
+  // Maps the last key of each earlier field to whether the field is known to be a boolean.
+  std::map<std::string, bool> earlier;
+  for (const std::string_view operand : operands) {
+    std::string key = LastKeyOf(operand);
+    if (key.empty() || !IsFieldThatMayBeFalse(operand, variables)) continue;
+    const Members value = ValueOfJmespath(operand, variables);
+    const bool is_boolean = value.Is(schema::NodeKind::kBoolean);
+    const auto first = earlier.find(key);
+    if (first != earlier.end() && (is_used_as_boolean || is_boolean || first->second)) return true;
+    if (!value.omits_zero()) earlier.emplace(std::move(key), is_boolean);
+  }
+  return false;
+}
+
+std::string AdviceToWriteNotNull(std::span<const std::string_view> operands) {
+  return WithVariablesShown("write `not_null(" + base::Join(operands) + ")`");
 }
 
 }  // namespace portcullis::guide

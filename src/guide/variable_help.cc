@@ -14,6 +14,7 @@
 #include "guide/jmespath_defaults.h"
 #include "jmespath/jmespath.h"
 #include "jmespath/syntax.h"
+#include "json/json.h"
 
 namespace portcullis::guide {
 namespace {
@@ -62,6 +63,64 @@ std::string_view TextBetween(std::string_view text, std::string_view before,
   return end == std::string_view::npos ? std::string_view() : text.substr(0, end);
 }
 
+// Says what the placeholder means, if the advice has one.
+std::string WithPlaceholderExplained(std::string advice) {
+  if (advice.find(kDefaultPlaceholder) == std::string::npos) return advice;
+  return advice.append("; your ")
+      .append(kDefaultPlaceholder)
+      .append(" decides the verdict of an object without the field");
+}
+
+// Returns the help for a name that some requests have and this one lacks. It is empty if a default
+// is the right advice, and nullopt if no request has the name.
+std::optional<std::string> HelpForNameOfRequest(const jmespath::Expression& expression,
+                                                std::string_view key) {
+  constexpr std::string_view kOfUser = "it comes from the requester: name one with --userinfo";
+  const std::string name(key);
+  if (std::ranges::count(expression.root_members(), key) != 0) {
+    if (key == "serviceAccountName" || key == "serviceAccountNamespace")
+      return "this request has no `" + name + "`; " + std::string(kOfUser);
+    if (key == "images") return "`images` exists only while an object with containers is written";
+    return std::nullopt;
+  }
+  if (!expression.Reads("request", key)) return std::nullopt;
+  if (key == "userInfo" || key == "roles" || key == "clusterRoles")
+    return "this request has no `" + name + "`; " + std::string(kOfUser);
+  if (key == "oldObject" || key == "object") {
+    return std::string("a ") + (key == "object" ? "DELETE" : "CREATE") + " has no `request." +
+           name + "`: limit the rule with `operations` in its `match`";
+  }
+  if (key == "name")
+    return R"(background scans have no `request.name`: write `request.object."metadata".name`)";
+  constexpr std::string_view kOthers[] = {"uid",
+                                          "kind",
+                                          "resource",
+                                          "subResource",
+                                          "requestKind",
+                                          "requestResource",
+                                          "requestSubResource",
+                                          "namespace",
+                                          "operation",
+                                          "dryRun",
+                                          "options"};
+  return std::ranges::count(kOthers, key) != 0 ? std::optional(std::string()) : std::nullopt;
+}
+
+// Returns true if each path of the expression that has `key` leads to a string or a boolean.
+bool ReadsTextOrBoolean(const jmespath::Expression& expression, std::string_view key,
+                        const KnownVariables& variables) {
+  bool is_found = false;
+  for (const jmespath::KeyPath& path : expression.root_paths()) {
+    if (std::ranges::count(path, key) == 0) continue;
+    std::string field;
+    for (const std::string_view step : path)
+      field += (field.empty() ? "" : ".") + json::ToString(doc::Value::String(step));
+    if (!IsTextOrBooleanField(field, variables)) return false;
+    is_found = true;
+  }
+  return is_found;
+}
+
 }  // namespace
 
 std::string HelpForRefusedVariable(std::string_view source) {
@@ -86,6 +145,12 @@ std::string HelpForUndefinedName(std::string_view source, std::string_view name,
   };
   const std::string text(name);
   const std::string quoted = JmespathString(name);
+  const bool is_amount = !name.empty() && base::IsDigit(name.front());
+  if (!fields.empty() && IsNumericField(fields.back(), variables) && !is_amount &&
+      base::ClosestName(name, defined).empty()) {
+    return WithPlaceholderExplained("the default of a number must be a number: write `" +
+                                    std::string(kDefaultPlaceholder) + "` in its place");
+  }
   if (std::ranges::count(tokens, jmespath::syntax::TokenType::kQuotedIdentifier,
                          &jmespath::syntax::Token::type) != 0) {
     return help(quoted, "JMESPath reads double quotes as a name, and ",
@@ -111,28 +176,37 @@ std::optional<AbsentKey> AbsentKeyIn(std::string_view error) {
 
 std::string HelpForAbsentKey(const AbsentKey& absent, const KnownVariables& variables) {
   using jmespath::syntax::Kind;
-  const auto [key, source, is_as_written] = absent;
+  const std::string_view key = absent.key;
+  const std::string_view source = absent.source;
   const auto parsed = jmespath::Expression::Parse(source);
   const auto tree = jmespath::syntax::Parse(source);
   if (!parsed.ok() || !tree.ok()) return {};
   // Look for mistakes in the expression before advising a default. A default would hide them, and
   // the rule would then check nothing.
-  if (std::ranges::count(parsed->root_members(), key) != 0)
+  const std::optional<std::string> of_request = HelpForNameOfRequest(*parsed, key);
+  if (!of_request && std::ranges::count(parsed->root_members(), key) != 0)
     return HelpForUndefinedName(source, key, {}, variables);
   if (std::string help = HelpForUnquotedKey(source); !help.empty()) return help;
   const std::vector<UnknownMember> unknown = UnknownMembersOfJmespath(source, variables, nullptr);
   if (!unknown.empty()) return "error in the policy: " + unknown.front().Sentence();
-  if (key == "name" && parsed->Reads("request", key))
-    return R"(background scans have no `request.name`: write `request.object."metadata".name`)";
-  if (parsed->Reads("request", key))
+  if (of_request && !of_request->empty()) return *of_request;
+  if (!of_request && parsed->Reads("request", key))
     return "the request has no `" + std::string(key) + "`: check the spelling";
   const Kind kind = (*tree)->root().kind;
   const bool is_path = kind == Kind::kSubexpression || kind == Kind::kIndexExpression;
   const std::string start = "if the key may be absent, give it a default: ";
-  const std::string read = is_path ? WithNeutralDefault(source, variables) : "not_null(PATH, '')";
-  if (is_path && is_as_written) return start + "`{{ " + read + " }}`";
-  return start + "write `" + absl::StrReplaceAll(read, {{std::string(source), "PATH"}}) +
-         "` for the path that has `" + std::string(key) + "`";
+  const bool is_typed = is_path ? IsTextOrBooleanField(source, variables)
+                                : ReadsTextOrBoolean(*parsed, key, variables);
+  // Within a longer expression, a field of another type may be an operand of arithmetic.
+  const bool is_number =
+      absent.is_used_as_number || (!is_typed && (absent.may_be_used_as_number || !is_path));
+  const std::string read =
+      is_path ? WithDefault(source, variables, is_number) : WithDefault("PATH", {}, is_number);
+  if (is_path && absent.is_as_written)
+    return WithPlaceholderExplained(start + "`{{ " + read + " }}`");
+  return WithPlaceholderExplained(start + "write `" +
+                                  absl::StrReplaceAll(read, {{std::string(source), "PATH"}}) +
+                                  "` for the path that has `" + std::string(key) + "`");
 }
 
 }  // namespace portcullis::guide

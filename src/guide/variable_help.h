@@ -29,6 +29,10 @@ struct AbsentKey {
   // True if the policy has `source` in this form. An error shows the values of nested variables, as
   // in `containers[0]` for `containers[{{ elementIndex }}]`, and a hint must not advise that form.
   bool is_as_written = false;
+  // True if the policy compares the variable's value with a number, or by size.
+  bool is_used_as_number = false;
+  // True if the rule has such a comparison, which the value may reach through a context entry.
+  bool may_be_used_as_number = false;
 };
 // Returns nothing if the error is not about an absent key.
 std::optional<AbsentKey> AbsentKeyIn(std::string_view error);

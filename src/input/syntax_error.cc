@@ -55,6 +55,28 @@ std::string InvisibleCharacterHint(std::string_view text, std::uint32_t first_li
   return {};
 }
 
+// Returns true if a value or a line starts with `{{`, which YAML reads as a map.
+bool HasUnquotedBraces(std::string_view text) {
+  for (std::size_t at = text.find("{{"); at != text.npos; at = text.find("{{", at + 2)) {
+    const std::size_t before = text.substr(0, at).find_last_not_of(' ');
+    if (before == text.npos || text[before] == '\n') return true;
+    if (before + 1 != at && (text[before] == ':' || text[before] == '-')) return true;
+  }
+  return false;
+}
+
+// Returns the hint for a quoted value that ends early, at a quote that was meant to be part of it.
+// `before` is the line up to the error.
+std::string InnerQuoteHint(std::string_view before) {
+  before = before.substr(0, before.find_last_not_of(' ') + 1);
+  if (before.empty() || std::ranges::count(before, before.back()) < 2) return {};
+  if (before.back() == '"')
+    return R"(the value ends at its second double quote: write \" for each one inside it)";
+  if (before.back() == '\'')
+    return "the value ends at its second single quote: write '' for each one inside it";
+  return {};
+}
+
 }  // namespace
 
 void HideQuotes(std::string_view text, std::string& message) {
@@ -115,12 +137,13 @@ std::string HelpForSyntax(std::string_view text, std::uint32_t first_line,
   if (std::string hint = InvisibleCharacterHint(text, first_line, error.span.line); !hint.empty())
     return hint;
   if (!error.hint.empty()) return error.hint;
-  if (text.find("{{") != std::string_view::npos &&
-      text.find("kyverno.io/v") != std::string_view::npos)
-    return "quote values that start with {{, or render the file if it is a template";
-  if (text.find("{{") != std::string_view::npos) {
+  const bool has_braces = text.find("{{") != std::string_view::npos;
+  if (has_braces && text.find("kyverno.io/v") == std::string_view::npos)
     return "this may be a template that was not rendered";
-  }
+  if (std::string hint = at < line.size() ? InnerQuoteHint(line.substr(0, at)) : ""; !hint.empty())
+    return hint + (has_braces ? ", or render the file if it is a template" : "");
+  if (HasUnquotedBraces(text))
+    return "quote values that start with {{, or render the file if it is a template";
   if (says("cannot start any token"))
     return "a string that begins with this character needs quotes";
   if (says("mapping values are not allowed")) {

@@ -21,6 +21,7 @@
 #include "jmespath/syntax.h"
 #include "model/field_names.h"
 #include "pattern/operators.h"
+#include "policy/kyverno/classic/policy_checks.h"
 #include "variables/template.h"
 #include "world/policy_sources.h"
 
@@ -33,7 +34,17 @@ class ReplacedFalseFinder {
       : document_(document), path_(std::move(part)), object_(object) {}
 
   base::ErrorList Find() {
-    Visit(doc::ValueAt(document_.root, path_));
+    const Value part = doc::ValueAt(document_.root, path_);
+    Visit(part);
+    const variables::Template whole = variables::Template::Compile(part, {}, arena_);
+    for (const variables::Hole& hole : whole.holes()) {
+      if (hole.expression == nullptr) continue;
+      const auto below = doc::ParsePath(policy::kyverno::classic::FieldPath(part, hole.path));
+      if (!below.ok()) continue;
+      Query query = {hole.expression->text(), path_};
+      query.path.insert(query.path.end(), below->begin(), below->end());
+      CheckFallbacks(query, /*is_compared_with_boolean=*/false);
+    }
     return std::move(found_);
   }
 
@@ -74,6 +85,8 @@ class ReplacedFalseFinder {
     for (const std::string_view field : kFields)
       visit(std::string(field), doc::FieldAt(value, field));
     CheckVariables(value);
+    CheckFallbacks({std::string(value.StringAt("list")), Below(path_, {"list"})},
+                   /*is_compared_with_boolean=*/false);
     if (const auto operation = pattern::ParseOperator(value.StringAt("operator"))) {
       CheckSide(value, *operation, /*is_key=*/true);
       CheckSide(value, *operation, /*is_key=*/false);
@@ -88,6 +101,7 @@ class ReplacedFalseFinder {
       const Query definition = DefinitionAt(Below(path_, {i, "variable"}));
       if (const auto tree = jmespath::syntax::Parse(definition.source); tree.ok())
         CheckComparisons((*tree)->root(), definition);
+      CheckFallbacks(definition, /*is_compared_with_boolean=*/false);
     }
     path_.pop_back();
   }
@@ -108,10 +122,15 @@ class ReplacedFalseFinder {
       const auto tree = jmespath::syntax::Parse(written.source);
       if (!tree.ok()) continue;
       CheckComparisons((*tree)->root(), written);
-      if (!side.is_string() || hole.is_embedded || !HasBoolean(other)) continue;
-      CheckOperand((*tree)->root(), written, [&](const Value& fallback) {
-        return holds_for(fallback) != holds_for(Value::Bool(false));
-      });
+      if (!side.is_string() || hole.is_embedded) continue;
+      if (HasBoolean(other)) {
+        CheckOperand((*tree)->root(), written, [&](const Value& fallback) {
+          return holds_for(fallback) != holds_for(Value::Bool(false));
+        });
+      } else if (other.is_string() &&
+                 (other.as_string() == "true" || other.as_string() == "false")) {
+        CheckFallbacks(written, /*is_compared_with_boolean=*/true);
+      }
     }
   }
 
@@ -137,11 +156,40 @@ class ReplacedFalseFinder {
     const auto check = [&](const Node& node, const Query& origin) {
       const Node* fallback = ConstantDefaultOf(node);
       if (fallback != nullptr && changes_result(fallback->literal)) Warn(origin, *fallback);
+      CheckFallbacks(origin, /*is_compared_with_boolean=*/true);
     };
     if (operand.kind != Kind::kField) return check(operand, query);
     const Query definition = DefinitionOf(operand.name);
     if (const auto tree = jmespath::syntax::Parse(definition.source); tree.ok())
       check((*tree)->root(), definition);
+  }
+
+  // Warns of each `a.KEY || b.KEY`, where the second field replaces the `false` of the first.
+  void CheckFallbacks(const Query& query, bool is_compared_with_boolean) {
+    using enum jmespath::syntax::TokenType;
+    if (query.source.find("||") == std::string::npos) return;
+    const auto tokens = jmespath::syntax::Tokenize(query.source, {}, arena_).value_or({});
+    const bool is_boolean =
+        is_compared_with_boolean || std::ranges::any_of(tokens, [](const auto& token) {
+          return token.type == kJSONLiteral && (token.text == "true" || token.text == "false");
+        });
+    const guide::KnownVariables variables = guide::VariablesAt(document_.root, query.path, object_);
+    const char* checked_until = query.source.data();
+    for (const jmespath::syntax::Token& token : tokens) {
+      if (token.type != kOr) continue;
+      const std::vector<std::string_view> operands =
+          guide::OrOperandsAt(query.source, token.offset);
+      if (operands.size() < 2 ||
+          std::exchange(checked_until, operands.back().data()) == operands.back().data())
+        continue;
+      // A default that lacks its backticks or has the wrong quotes gets a warning of its own.
+      const std::string_view last = operands.back();
+      if (last == "true" || last == "false" || last.starts_with('"')) continue;
+      if (guide::HasBooleanFallback(operands, variables, is_boolean)) {
+        Report(query.path, "`||` also replaces `false` with the next field",
+               guide::AdviceToWriteNotNull(operands));
+      }
+    }
   }
 
   // Returns the expression of the innermost context entry with this name.
@@ -195,13 +243,15 @@ class ReplacedFalseFinder {
     const auto& [source, path] = query;
     const std::vector<std::string_view> operands = guide::OrOperandsAt(source, fallback.offset);
     if (operands.size() < 2) return;
-    std::string advice =
-        guide::AdviceToKeepFalse(std::span(operands).first(operands.size() - 1), operands.back(),
-                                 guide::VariablesAt(document_.root, path, object_));
+    Report(path, "`||` also replaces `false` with the default",
+           guide::AdviceToKeepFalse(std::span(operands).first(operands.size() - 1), operands.back(),
+                                    guide::VariablesAt(document_.root, path, object_)));
+  }
+
+  void Report(const doc::Path& path, const char* message, std::string advice) {
     if (advice.empty() || !reported_.emplace(doc::RenderPath(path), advice).second) return;
     base::Error& warning =
-        found_.emplace_back(base::ErrorCode::kInvalid,
-                            "`||` also replaces `false` with the default", doc::RenderPath(path));
+        found_.emplace_back(base::ErrorCode::kInvalid, message, doc::RenderPath(path));
     warning.hint = std::move(advice);
     warning.span = world::LocateError(document_, warning);
   }

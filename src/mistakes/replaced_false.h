@@ -3,7 +3,9 @@
 
 // Finds classic conditions that compare `FIELD || DEFAULT` with a boolean, and give another result
 // for the default than for `false`. JMESPath's `||` also replaces `false`, so such a condition
-// treats `runAsNonRoot: false` like an absent field (docs/variables.md). The function is pure.
+// treats `runAsNonRoot: false` like an absent field (docs/variables.md). It also finds `||` between
+// two fields with the same last key, where the second replaces the `false` of the first. The
+// function is pure.
 
 #include "base/error.h"
 #include "doc/path.h"

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstdlib>
 #include <optional>
+#include <set>
+#include <utility>
 
 #include "base/arena.h"
 #include "base/join.h"
@@ -19,11 +21,59 @@ using Kind = Demand::Kind;
 
 constexpr std::size_t kMostConstants = 8;  // in one list
 
+bool ParseExpression(std::string_view expression, cel::Ast& ast) {
+  cel::ParserOptions options;
+  options.two_variable_macros = options.sort_by_macro = options.bind_macro = true;
+  options.math_macros = true;
+  cel::Issues issues;
+  return cel::Parse(expression, options, ast, issues);
+}
+
+// The names whose values come from `oldObject`, such as `c` and `variables.before`.
+using OldNames = std::set<std::string, std::less<>>;
+
+// Returns true if the node's value may be a part of one of the old values.
+bool IsFromOldObject(const cel::Ast& ast, cel::ExprId id, const OldNames& names, int depth = 0) {
+  constexpr int kMaxDepth = 200;
+  if (id == cel::kNoExpr || depth > kMaxDepth) return false;
+  const cel::Expr& node = ast.node(id);
+  const auto is_old = [&](cel::ExprId part) {
+    return IsFromOldObject(ast, part, names, depth + 1);
+  };
+  if (node.kind == cel::ExprKind::kIdent) return names.contains(node.name);
+  if (node.kind == cel::ExprKind::kComprehension) return is_old(ast.comprehension(node).range);
+  if (node.kind == cel::ExprKind::kSelect) {
+    const cel::Expr& holder = ast.node(node.target);
+    return is_old(node.target) ||
+           (holder.kind == cel::ExprKind::kIdent &&
+            names.contains(std::string(holder.name) + "." + std::string(node.name)));
+  }
+  if (node.kind != cel::ExprKind::kCall && node.kind != cel::ExprKind::kList) return false;
+  if (node.target != cel::kNoExpr) return is_old(node.target);
+  auto parts = ast.children(node);
+  if (node.name == "_?_:_") parts = parts.subspan(1);
+  if (node.name == "_[_]" || node.name == "_[?_]") parts = parts.first(1);
+  return std::ranges::any_of(parts, is_old, &cel::Child::expr);
+}
+
+OldNames OldNamesOf(std::span<const doc::Value> variables) {
+  OldNames names = {"oldObject", "request.oldObject"};
+  for (const doc::Value& variable : variables) {
+    cel::Ast ast;
+    if (ParseExpression(variable.StringAt("expression"), ast) &&
+        IsFromOldObject(ast, ast.root, names))
+      names.insert("variables." + std::string(variable.StringAt("name")));
+  }
+  return names;
+}
+
 // Finds what an expression asks of the members of one name. Constraints of other members with the
 // same name are told apart by the value: only a demand that it does not meet is of interest.
 class DemandFinder {
  public:
-  DemandFinder(const cel::Ast& ast, std::string_view member) : ast_(ast), member_(member) {}
+  // A test of one of the `old_names` is no demand, because no edit of the resource changes it.
+  DemandFinder(const cel::Ast& ast, std::string_view member, OldNames old_names)
+      : ast_(ast), member_(member), old_names_(std::move(old_names)) {}
 
   std::vector<Demand> Find() {
     Walk(ast_.root, true, 0);
@@ -42,9 +92,16 @@ class DemandFinder {
     const cel::Expr& node = ast_.node(id);
     if (node.kind == cel::ExprKind::kComprehension) {
       // all() and exists(): the condition stands in the step behind what was found so far.
-      return Walk(ast_.comprehension(node).step, wanted, depth + 1);
+      const cel::Comprehension& loop = ast_.comprehension(node);
+      const OldNames outer = old_names_;
+      if (IsOld(loop.range))
+        old_names_.insert({std::string(loop.iter_var), std::string(loop.iter_var2)});
+      Walk(loop.step, wanted, depth + 1);
+      old_names_ = outer;
+      return;
     }
-    if (node.kind == cel::ExprKind::kSelect && node.test_only && node.name == member_) {
+    if (node.kind == cel::ExprKind::kSelect && node.test_only && node.name == member_ &&
+        !IsOld(id)) {
       return Add(Kind::kPresent, wanted, {});
     }
     if (node.kind != cel::ExprKind::kCall) return;
@@ -95,7 +152,7 @@ class DemandFinder {
         if (IsMember(left)) AddOneOf(right, wanted);
         const doc::Value& key = ast_.node(left).value;
         if (ast_.node(left).kind == cel::ExprKind::kConst && key.is_string() &&
-            key.as_string() == member_) {
+            key.as_string() == member_ && !IsOld(right)) {
           Add(Kind::kPresent, wanted, {});
         }
       } else if (auto text = Constant(right); text && IsMember(left)) {
@@ -118,12 +175,15 @@ class DemandFinder {
     Add(Kind::kOneOf, wanted, std::move(texts));
   }
 
+  bool IsOld(cel::ExprId id) const { return IsFromOldObject(ast_, id, old_names_); }
+
   void Add(Kind kind, bool wanted, std::vector<std::string> constants) {
     found_.push_back({kind, wanted, std::move(constants)});
   }
 
   // Whether the part reads the member: `x.member`, `x.?member.orValue(d)`, `x["member"]`.
   bool IsMember(cel::ExprId id) const {
+    if (IsOld(id)) return false;
     for (int depth = 0; depth < 8; ++depth) {
       const cel::Expr& node = ast_.node(id);
       if (node.kind == cel::ExprKind::kSelect) return !node.test_only && node.name == member_;
@@ -152,6 +212,7 @@ class DemandFinder {
 
   const cel::Ast& ast_;
   std::string_view member_;
+  OldNames old_names_;
   std::vector<Demand> found_;
 };
 
@@ -291,23 +352,21 @@ std::string OfPattern(std::string_view expected, const doc::Path& path, std::siz
 
 }  // namespace
 
-const std::vector<Demand>& Remedies::DemandsOn(std::string_view member,
-                                               std::string_view expression) {
-  const auto [at, is_new] = known_.try_emplace({std::string(expression), std::string(member)});
+const std::vector<Demand>& Remedies::DemandsOn(std::string_view member, std::string_view expression,
+                                               std::span<const doc::Value> variables,
+                                               bool is_deletion) {
+  const auto [at, is_new] = known_.try_emplace(
+      {std::string(expression), std::string(member), variables.data(), is_deletion});
   if (!is_new) return at->second;
-  cel::ParserOptions options;
-  options.two_variable_macros = options.sort_by_macro = options.bind_macro = true;
-  options.math_macros = true;
-  cel::Ast ast;
-  cel::Issues issues;
-  if (cel::Parse(expression, options, ast, issues)) {
-    at->second = DemandFinder(ast, member).Find();
+  if (cel::Ast ast; ParseExpression(expression, ast)) {
+    at->second = DemandFinder(ast, member, is_deletion ? OldNames() : OldNamesOf(variables)).Find();
   }
   return at->second;
 }
 
 std::string Remedies::For(const policy::ResultRow& row, std::size_t missing,
-                          const PolicyTexts* texts) {
+                          const PolicyTexts* texts, std::span<const doc::Value> variables,
+                          bool is_deletion) {
   const base::Result<doc::Path> path = doc::ParsePath(row.path);
   if (path.ok() && !path->empty() && !path->back().is_index()) {
     const std::string& member = path->back().key;
@@ -317,7 +376,7 @@ std::string Remedies::For(const policy::ResultRow& row, std::size_t missing,
       if (!advice.empty()) return advice;
     }
     if (!row.expression.empty()) {
-      for (const Demand& demand : DemandsOn(member, row.expression)) {
+      for (const Demand& demand : DemandsOn(member, row.expression, variables, is_deletion)) {
         if (Meets(demand, row.value) != false) continue;
         const std::string_view value = demand.kind == Kind::kEqual && demand.wanted
                                            ? std::string_view(demand.constants.front())

@@ -14,8 +14,10 @@
 // The advice is for people: no format decides anything by it.
 
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 #include "policy/common/verdict.h"
@@ -27,7 +29,10 @@ namespace portcullis::report {
 class Remedies {
  public:
   // `missing`: how many of the last steps of the row's path are not written in the resource.
-  std::string For(const policy::ResultRow& row, std::size_t missing, const PolicyTexts* texts);
+  // `variables`: the CEL variables of the row's policy or rule. `is_deletion`: the resource is the
+  // request's `oldObject`.
+  std::string For(const policy::ResultRow& row, std::size_t missing, const PolicyTexts* texts,
+                  std::span<const doc::Value> variables, bool is_deletion);
 
   // One comparison of a member with a constant.
   struct Demand {
@@ -50,9 +55,12 @@ class Remedies {
   };
 
  private:
-  const std::vector<Demand>& DemandsOn(std::string_view member, std::string_view expression);
+  const std::vector<Demand>& DemandsOn(std::string_view member, std::string_view expression,
+                                       std::span<const doc::Value> variables, bool is_deletion);
 
-  std::map<std::pair<std::string, std::string>, std::vector<Demand>, std::less<>> known_;
+  // The key holds the arguments of DemandsOn.
+  std::map<std::tuple<std::string, std::string, const doc::Value*, bool>, std::vector<Demand>>
+      known_;
 };
 
 // The sentence of a policy's description that says what it asks for ("This policy ..."), on one

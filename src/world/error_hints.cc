@@ -4,7 +4,10 @@
 #include "world/error_hints.h"
 
 #include <algorithm>
+#include <cstddef>
+#include <cstdint>
 #include <optional>
+#include <utility>
 
 #include "doc/accessors.h"
 #include "guide/error_help.h"
@@ -12,10 +15,12 @@
 #include "guide/variable_help.h"
 #include "jmespath/jmespath.h"
 #include "model/template_entries.h"
+#include "pattern/operators.h"
 #include "policy/common/family.h"
 #include "policy/kyverno/classic/policy_checks.h"
 #include "variables/stored_template.h"
 #include "variables/template.h"
+#include "world/yaml_hints.h"
 
 namespace portcullis::world {
 namespace {
@@ -52,10 +57,46 @@ bool ReadsTemplate(std::string_view variable, const doc::Value& policy) {
          std::ranges::count(model::TemplateEntryNames(policy), parsed->root_members().front()) != 0;
 }
 
+// Returns true for a classic condition that compares sizes, or that has a number on one side.
+bool IsNumericCondition(const doc::Value& condition) {
+  using enum pattern::Operator;
+  const auto operation = pattern::ParseOperator(condition.StringAt("operator"));
+  if (!operation) return false;
+  constexpr pattern::Operator kOfSize[] = {
+      kGreaterThan,      kGreaterThanOrEquals,     kLessThan,
+      kLessThanOrEquals, kDurationGreaterThan,     kDurationGreaterThanOrEquals,
+      kDurationLessThan, kDurationLessThanOrEquals};
+  return std::ranges::count(kOfSize, *operation) != 0 ||
+         doc::FieldAt(condition, "key").is_number() || doc::FieldAt(condition, "value").is_number();
+}
+
+// The readers of documents limit the depth of the recursion.
+bool HasNumericCondition(const doc::Value& value) {
+  if (value.is_list()) return std::ranges::any_of(value.as_list(), HasNumericCondition);
+  return value.is_map() &&
+         (IsNumericCondition(value) ||
+          std::ranges::any_of(value.as_map(), HasNumericCondition, &doc::MapEntry::value));
+}
+
+// Notes in `absent` how `rule` uses the variable in its field `path`.
+void NoteUseAsNumber(const doc::Value& rule, doc::PathView path, guide::AbsentKey& absent) {
+  if (path.empty()) return;
+  const doc::Value text = doc::ValueAt(rule, path);
+  // A pattern compares sizes with `<` and `>`.
+  const bool is_bound =
+      text.is_string() && (text.as_string().starts_with('<') || text.as_string().starts_with('>'));
+  const bool is_side = path.back().key == "key" || path.back().key == "value";
+  absent.is_used_as_number =
+      is_bound || (is_side && IsNumericCondition(doc::ValueAt(rule, path.first(path.size() - 1))));
+  absent.may_be_used_as_number =
+      std::ranges::count(path, doc::PathStep("context")) != 0 && HasNumericCondition(rule);
+}
+
 // Returns a hint that quotes the variable as its author wrote it. The error quotes the form that
 // autogen made for a workload, and copying that form into a rule for Pods would break the rule.
+// `path` is moved to the field that has the variable.
 std::string HelpForWrittenVariable(guide::AbsentKey absent, const doc::Value& policy,
-                                   doc::Path path, std::string_view rule_name,
+                                   doc::Path& path, std::string_view rule_name,
                                    const schema::Kind* kind) {
   const bool is_in_rule = path.size() >= 3 && path[2].is_index();
   path = is_in_rule ? doc::Path(path.begin(), path.begin() + 3) : doc::Path{"spec"};
@@ -74,24 +115,32 @@ std::string HelpForWrittenVariable(guide::AbsentKey absent, const doc::Value& po
     const doc::Path below =
         doc::ParsePath(policy::kyverno::classic::FieldPath(rule, hole.path)).value_or({});
     path.insert(path.end(), below.begin(), below.end());
+    NoteUseAsNumber(rule, below, absent);
     break;
   }
+  // The field of a variable with nested variables is not known.
+  if (!absent.is_as_written) absent.may_be_used_as_number = HasNumericCondition(rule);
   return guide::HelpForAbsentKey(
       absent, guide::VariablesAt(policy, path, guide::Members::OfObject({&kind, 1})));
 }
 
 // Returns the failed CEL expression as its author wrote it, and not as autogen has rewritten it. If
-// a variable of the policy has read the absent key, it returns that variable's expression.
+// a variable of the policy has read the absent key, it returns that variable's expression. `path`
+// is moved to the field that has the expression.
 std::string_view WrittenExpression(const policy::ResultRow& row, const doc::Value& policy,
-                                   const doc::Path& path) {
+                                   doc::Path& path) {
   if (row.expression.empty()) return {};
   const doc::Value place = doc::ValueAt(policy, path);
   const std::string_view written =
       place.is_string() ? place.as_string() : place.StringAt("expression", row.expression);
+  if (!place.is_string()) path.emplace_back("expression");
   if (guide::MayHaveReadAbsentKey(row.message, written)) return written;
-  for (const doc::Value& variable : doc::Items(doc::MapAt(policy, "spec"), "variables")) {
-    const std::string_view expression = variable.StringAt("expression");
-    if (guide::MayHaveReadAbsentKey(row.message, expression)) return expression;
+  const auto variables = doc::Items(doc::MapAt(policy, "spec"), "variables");
+  for (std::size_t i = 0; i < variables.size(); ++i) {
+    const std::string_view expression = variables[i].StringAt("expression");
+    if (!guide::MayHaveReadAbsentKey(row.message, expression)) continue;
+    path = {"spec", "variables", static_cast<std::int64_t>(i), "expression"};
+    return expression;
   }
   return written;
 }
@@ -103,16 +152,23 @@ std::string HintForError(const policy::ResultRow& row, const schema::Kind* kind,
   const PolicySource* source = sources.FindPolicy(*row.policy);
   const doc::Value policy = source == nullptr ? doc::Value() : source->document.root;
   const doc::Path path = doc::ParsePath(row.policy_path).value_or({});
+  const auto fitted = [source](const doc::Path& field, std::string hint) {
+    if (source != nullptr) FitHintToYaml(source->document, field, hint);
+    return hint;
+  };
   const std::optional<guide::AbsentKey> absent = guide::AbsentKeyIn(row.message);
   if (absent && row.policy->type != nullptr && row.policy->type->has_rules) {
     if (ReadsTemplate(absent->source, policy))
       return "add `" + std::string(absent->key) +
              "` to the ConfigMap, because a template that is read with a default is not filled in";
-    std::string help = HelpForWrittenVariable(*absent, policy, path, row.rule, kind);
-    if (!help.empty()) return help;
+    doc::Path field = path;
+    std::string help = HelpForWrittenVariable(*absent, policy, field, row.rule, kind);
+    if (!help.empty()) return fitted(field, std::move(help));
   }
-  return guide::HelpForEvaluation(row.message, WrittenExpression(row, policy, path), row.path,
-                                  row.value, HasNullParams(row, sources));
+  doc::Path field = path;
+  const std::string_view expression = WrittenExpression(row, policy, field);
+  return fitted(field, guide::HelpForEvaluation(row.message, expression, row.path, row.value,
+                                                HasNullParams(row, sources)));
 }
 
 }  // namespace portcullis::world

@@ -11,6 +11,7 @@
 #include "guide/variable_help.h"
 #include "policy/common/kinds.h"
 #include "variables/scan.h"
+#include "world/yaml_hints.h"
 
 namespace portcullis::world {
 namespace {
@@ -90,6 +91,7 @@ std::string HintForMissingPolicy(const input::Document& referrer, doc::Path path
 void AddHintForMissingQuotes(const input::Document& document, base::Error& error) {
   AddHintForYamlTag(document, error);
   AddHintForVariable(document, error);
+  FitHintToYaml(document, doc::ParsePath(error.path).value_or({}), error.hint);
 }
 
 }  // namespace portcullis::world

@@ -19,7 +19,7 @@ import yaml
 from limit_samples import placed
 from policy_samples import cel_exception, classic_exception, with_spec
 from registries import review_of
-from scenario import BINARY, POD_RULES, ROOT, Scenario, classic, deployment, native, obj, pod, validating
+from scenario import BINARY, POD_RULES, ROOT, Scenario, classic, deployment, dump, native, obj, pod, validating
 
 MISSING = object()
 (PODS,) = POD_RULES["resourceRules"]
@@ -315,6 +315,16 @@ ACCOUNTS = [
 RUNS_AS = having("spec/serviceAccountName")
 
 
+FALLBACK = CONTEXT + "runAsNonRoot || request.object.spec.securityContext.runAsNonRoot"
+OVERRIDDEN = [put(*NON_ROOT(False), "spec/securityContext/runAsNonRoot", True)]
+INHERITED = [put(one, "spec/securityContext/runAsNonRoot", True) for one in NON_ROOT(True, MISSING)]
+
+
+def chosen(default):
+    """The author replaces the placeholder in the default of a number."""
+    return Edit(r"give it a default: `\{\{ (.*<DEFAULT>.*) \}\}`.*decides the verdict", fill={"<DEFAULT>": default})
+
+
 def or_value(old, default):
     return Edit(r"give it a default: `(.*)`", old, fill={"DEFAULT": default})
 
@@ -333,7 +343,14 @@ TABLE = {
     "absent boolean that must be false": Row(denies_container("NotEquals", False), CONTEXT + "allowPrivilegeEscalation", [DEFAULT], ESCALATES(True, MISSING, None) + BARE, ESCALATES(False)),
     "absent boolean that the server omits": Row(denies("NotEquals", False), "request.object.spec.hostPID", [DEFAULT], HOST_PID(True), HOST_PID(False, MISSING, None)),
     "absent field without a schema": Row(denies("AnyIn", [False, 0], "Widget"), "request.object.spec.setting", [DEFAULT], SETTING(False, 0), SETTING(True, MISSING, None, "", 1)),
-    "absent number": Row(denies_container("Equals", 0), CONTEXT + "runAsUser", [DEFAULT], USER(0), USER(1, MISSING, None) + BARE),
+    "absent number": Row(denies_container("Equals", 0), CONTEXT + "runAsUser", [chosen("`1`")], USER(0), USER(1, MISSING, None) + BARE),
+    "absent number with a bound": Row(denies_container("LessThan", 1000), CONTEXT + "runAsUser", [chosen("`0`")], USER(0, 999, MISSING, None) + BARE, USER(1000)),
+    "absent quantity": Row(denies_container("GreaterThan", "2Gi"), "element.resources.limits.memory", [chosen("'1Ei'")], MEMORY("8Gi", MISSING) + BARE, MEMORY("1Gi", "0")),
+    "absent number without a schema": Row(denies("GreaterThan", 5, "Widget"), "request.object.spec.setting", [chosen("`6`")], SETTING(6, MISSING, None), SETTING(0, 5)),
+    "absent number in a label": Row(denies("GreaterThan", 5), LABELS + "team", [chosen("'6'")], TEAM("6", MISSING, None) + BARE, TEAM("0", "5")),
+    "absent number in a context variable": Row(lambda text: with_context(denies("GreaterThan", 5, "Widget"), {"variable": {"value": "{{ " + text + " }}"}})("found"), "request.object.spec.setting", [chosen("`6`")], SETTING(6, MISSING, None), SETTING(0, 5)),
+    "absent number in a longer expression": Row(denies_container("Equals", 0), f"element.name && {CONTEXT}runAsUser", [Edit(r"write `(.*?)` for the path.*decides the verdict", CONTEXT + "runAsUser", fill={"PATH": CONTEXT + "runAsUser", "<DEFAULT>": "`0`"})], USER(0, MISSING, None), USER(1)),
+    "number with a default in double quotes": Row(denies_container("LessThan", 1000), CONTEXT + 'runAsUser || ""', [Edit("write `(.*)` in its place", '""', fill={"<DEFAULT>": "`0`"})], USER(0, MISSING, None) + BARE, USER(1000)),
     "absent number that the server omits": Row(denies("LessThan", 5, "Deployment"), "request.object.spec.minReadySeconds", [DEFAULT], READY(1, 0, MISSING, None), READY(5)),
     "absent list": Row(denies_container("AnyNotIn", ["CHOWN"]), CONTEXT + "capabilities.add", [DEFAULT], ADDED(["KILL"]), ADDED(["CHOWN"], [], MISSING, None) + BARE),
     "absent map": Row(denies("NotEquals", {}), "request.object.spec.nodeSelector", [DEFAULT], SELECTOR({"a": ""}), SELECTOR({}, MISSING, None)),
@@ -358,6 +375,10 @@ TABLE = {
     "empty default of a boolean that the server omits": Row(denies("NotEquals", False), "request.object.spec.hostPID || ''", [KEEP_FALSE], HOST_PID(True), HOST_PID(False, MISSING, None)),
     "default inside a comparison": Row(denies_container("Equals", True), f"({CONTEXT}runAsNonRoot || `true`) == `false`", [Edit(KEEP_FALSE.hint, CONTEXT + "runAsNonRoot || `true`")], NON_ROOT(False), NON_ROOT(True, MISSING, None) + BARE),
     "default after two fields": Row(denies_container("Equals", False), CONTEXT + "runAsNonRoot || request.object.spec.securityContext.runAsNonRoot || `true`", [KEEP_FALSE], [put(*NON_ROOT(False), "spec/securityContext/runAsNonRoot", True), put(pod(), "spec/securityContext/runAsNonRoot", False)], [put(*NON_ROOT(True), "spec/securityContext/runAsNonRoot", False), *NON_ROOT(MISSING, None)]),
+    "fallback to the Pod's field": Row(denies_container("Equals", False), FALLBACK + " || `false`", [KEEP_FALSE], OVERRIDDEN + BARE, INHERITED),
+    "fallback without a default": Row(denies_container("NotEquals", True), FALLBACK, [KEEP_FALSE], OVERRIDDEN, INHERITED),
+    "fallback with a bare false": Row(denies_container("Equals", False), FALLBACK + " || false", [Edit(r"write `(not_null\(.*\))`$")], OVERRIDDEN + BARE, INHERITED),
+    "fallback in a context variable": Row(lambda text: with_context(denies("Equals", False), {"variable": {"jmesPath": text}})("found"), FALLBACK.replace("element", "request.object.spec.containers[0]"), [KEEP_FALSE], OVERRIDDEN, INHERITED),
     "default after a nested variable": Row(with_context(denies("Equals", True), {"variable": {"value": "automountServiceAccountToken"}}), "request.object.spec.{{ found }} || `true`", [Edit(KEEP_FALSE.hint, fill={"...": "found"})], TOKEN(True, MISSING, None), TOKEN(False)),
     # JMESPath: spelling.
     "misspelt root": Row(denies("Equals", "x"), "reqest.object.metadata.labels.team || request.name", [Edit("did you mean `(.*)`", "reqest")], TEAM("x"), TEAM("a", "", MISSING, None)),
@@ -365,6 +386,7 @@ TABLE = {
     "misspelt field of a variable": Row(denies_container("Equals", False), f"not_null({CONTEXT}runAsNonroot, '')", [Edit("did you mean `(.*)`", "runAsNonroot")], NON_ROOT(False), NON_ROOT(True, MISSING, None)),
     "key with a hyphen": Row(denies("Equals", ""), LABELS + "cost-center", [Edit(WRITE.hint, ".cost-center"), DEFAULT], CENTER("", MISSING, None), CENTER("0")),
     "key with a slash": Row(denies("Equals", ""), LABELS + "example.com/issuer", [Edit(WRITE.hint, ".example.com/issuer"), DEFAULT], ISSUER("", MISSING, None), ISSUER("a")),
+    "old object of a creation": Row(lambda text: [put(*denies("Equals", "kept")("request.oldObject.metadata.name"), "spec/rules/0/match/any/0/resources/operations", yaml.safe_load(text)), validating("other", "true")], "[CREATE, UPDATE]", [Edit("a CREATE has no `request.oldObject`: limit the rule with `operations`", "CREATE, ", "")], updating(pod("kept"), [pod("kept")]), updating(pod(), BARE) + BARE),
     # Classic rules.
     "name of a Pod template": Row(denies("Equals", "x"), "request.object.metadata.name", [Edit(r'write `key: "\{\{ (.*) \}\}"`', fill={'\\"': '"'})], [pod("x"), deployment("x")], [pod(), deployment()]),
     "name of the request": Row(denies("Equals", "x"), "request.name", [WRITE], [pod("x"), deployment("x")], [pod(), deployment()]),
@@ -561,6 +583,9 @@ class FollowedHints(Scenario):
             self.assertIsNotNone(found, hints)
             new = found.expand(edit.new)
             for placeholder, filled in edit.fill.items():
+                if "DEFAULT" in placeholder and "<DEFAULT>" in new:
+                    self.write("p.yaml", *row.build(new if edit.old is None else text.replace(edit.old, new)))
+                    self.cli("apply p.yaml -r r.yaml", 2, "0 policies")
                 new = new.replace(placeholder, filled)
             self.assertIn(edit.old or "", text)
             text = new if edit.old is None else text.replace(edit.old, new)
@@ -645,6 +670,26 @@ class ReplacedFalse(Scenario):
                 policy = with_context(denies("Equals", True), {"variable": variable})("found")
                 self.assertEqual(self.warns(*policy), warns, policy)
 
+    def test_it_finds_a_fallback_between_fields_of_one_name(self):
+        def warns(*documents):
+            self.write("p.yaml", *documents)
+            return "replaces `false` with the next field" in self.cli("check p.yaml -o json", 0)
+
+        patch = {"patchStrategicMerge": {"metadata": {"labels": {"a": "is-{{ " + FALLBACK + " }}"}}}}
+        unknown = "request.object.spec.own.enabled || request.object.spec.all.enabled"
+        self.assertTrue(warns(classic("p", mutate={"foreach": [{"list": "request.object.spec.containers"} | patch]})))
+        self.assertTrue(warns(*denies_container("Equals", "a")(f"to_string({FALLBACK})")))
+        for value in True, "false", [False]:
+            self.assertTrue(warns(*denies("AnyIn", value, "Widget")(unknown)), value)
+        self.assertFalse(warns(*denies("Equals", "text", "Widget")(unknown)))
+        for key in (
+            "request.object.spec.hostPID || request.object.spec.hostIPC",
+            "request.object.spec.hostPID || request.oldObject.spec.hostPID",
+            FALLBACK.replace("runAsNonRoot", "runAsUser"),
+            FALLBACK.replace("runAsNonRoot", "runAsNonRoot == `true`"),
+        ):
+            self.assertFalse(warns(*denies_container("Equals", True)(key)), key)
+
     def test_it_spares_what_cannot_be_false(self):
         for key in LABELS + "team || ''", "element.workingDir || `true`", "contains(element.name, 'a') || `true`":
             self.assertFalse(self.warns(*denies_container("Equals", False)(key)), key)
@@ -653,6 +698,112 @@ class ReplacedFalse(Scenario):
         self.assertFalse(
             self.warns(classic("p", mutate={"patchStrategicMerge": {"spec": {"tolerations": [toleration]}}}))
         )
+
+
+class WrittenText(Scenario):
+    """Follows hints in the YAML text that an author wrote, with its own quotes."""
+
+    def write_policy(self, build, scalar):
+        self.write("p.yaml", dump(*build("X")).replace("'{{ X }}'", scalar).replace(": X\n", f": {scalar}\n"))
+
+    def output(self, command):
+        done = subprocess.run([BINARY, *command.split()], cwd=self.root, capture_output=True, text=True, check=False)
+        return done.stdout + done.stderr
+
+    def test_a_quoted_key_can_be_pasted_as_printed(self):
+        for key, good, bad in ("cost-center", *CENTER("a", "x")), ("example.com/issuer", *ISSUER("a", "x")):
+            for quote in "'\"":
+                written = quote + "{{ " + LABELS + key + " }}" + quote
+                self.write_policy(denies("Equals", "x"), written)
+                self.write("r.yaml", good)
+                edit = re.search("write `(.*)`", self.output("apply p.yaml -r r.yaml"))[1]
+                self.write_policy(denies("Equals", "x"), written.replace("." + key, edit))
+                self.cli("apply p.yaml -r r.yaml --strict", 0)
+                self.write("r.yaml", bad)
+                self.cli("apply p.yaml -r r.yaml", 1, "fail: 1")
+
+    def test_a_hint_says_what_the_yaml_around_its_edit_needs(self):
+        self.write("r.yaml", *TEAM(MISSING))
+        for build, scalar, note in (
+            (denies("Equals", "x"), "'{{ " + LABELS + "team }}'", "write each ' twice"),
+            (denies("Equals", "x"), '"{{ ' + LABELS + 'team }}"', None),
+            (denies("Equals", "x"), '"{{ ' + LABELS + '\\"a/b\\" }}"', 'write each " as \\"'),
+            (cel(), "'object.metadata.labels.cost-center != \"\"'", "write each ' twice"),
+            (cel(), "if true then true else false", "needs double quotes around it"),
+            (cel(), ">-\n      if true then true else false", None),
+        ):
+            self.write_policy(build, scalar)
+            output = self.output("apply p.yaml -r r.yaml")
+            self.assertIn("`", output)
+            self.assertIn(note or "", output)
+            self.assertEqual("YAML value" in output, bool(note), output)
+
+    def test_a_value_that_ends_at_an_inner_quote(self):
+        for scalar, escaped in ('"{{ ' + LABELS + '"a" }}"', '\\"'), ("'{{ " + LABELS + "a || 'b' }}'", "''"):
+            self.write_policy(denies("Equals", "x"), scalar)
+            self.cli("check p.yaml", 2, f"write {escaped} for each one inside it", absent="start with {{")
+            self.write_policy(denies("Equals", "x"), scalar[0] + scalar[1:-1].replace(scalar[0], escaped) + scalar[0])
+            self.cli("check p.yaml --strict", 0)
+
+
+class Blame(Scenario):
+    def help_of(self, flags=""):
+        return " ".join(re.findall("help: (.*)", self.cli(f"apply p.yaml -r r.yaml {flags}", 1)))
+
+    def test_a_name_of_the_requester_leads_to_the_flag_that_gives_it(self):
+        self.write("r.yaml", pod())
+        user = {"userInfo": {"username": "system:serviceaccount:a:b"}, "roles": ["a:b"], "clusterRoles": ["c"]}
+        self.write("user.yaml", {"apiVersion": "cli.kyverno.io/v1alpha1", "kind": "UserInfo"} | user)
+        for name in (
+            "serviceAccountName",
+            "serviceAccountNamespace",
+            "request.userInfo.username",
+            "request.roles",
+            "request.clusterRoles",
+        ):
+            self.write("p.yaml", *denies("AnyIn", ["nobody"])(name))
+            self.assertRegex(self.help_of(), "^this request has no .* with --userinfo$")
+            self.cli("apply p.yaml -r r.yaml --userinfo user.yaml", 0)
+
+    def test_only_a_name_that_no_request_has_is_misspelt(self):
+        self.write("r.yaml", obj("v1", "Node", "a"))
+        for name in (
+            "subResource",
+            "requestSubResource",
+            "namespace",
+            "oldObject",
+            "options",
+            "dryRun",
+            "uid",
+            "userInf",
+        ):
+            self.write("p.yaml", *denies("Equals", "x", "Node")("request." + name))
+            output = self.cli("apply p.yaml -r r.yaml", None)
+            self.assertEqual("check the spelling" in output, name == "userInf", output)
+
+    def test_a_test_of_the_old_object_is_no_demand_on_the_new_one(self):
+        self.write("old.yaml", *TEAM("red"))
+        self.write("r.yaml", *TEAM("blue"))
+        variables = [
+            {"name": "labels", "expression": "oldObject.metadata.labels"},
+            {"name": "team", "expression": "variables.labels.team"},
+        ]
+        for test in (
+            "oldObject.metadata.?labels['team'].orValue('') == ''",
+            "request.oldObject.metadata.labels.team in ['a', 'b']",
+            "!has(oldObject.metadata.labels.team)",
+            "!('team' in oldObject.metadata.labels)",
+            "[oldObject].all(one, one.metadata.labels.team == '')",
+            "variables.labels.team == ''",
+            "variables.team == ''",
+        ):
+            self.write("p.yaml", *cel("UPDATE", variables=variables)(f"{test} || object.metadata.labels.team == 'red'"))
+            self.assertEqual(self.help_of("--operation UPDATE --old old.yaml"), 'write `team: "red"`', test)
+
+    def test_in_a_deletion_the_old_object_is_the_manifest(self):
+        self.write("r.yaml", *TEAM("blue"))
+        self.write("p.yaml", *cel("DELETE")("oldObject.metadata.labels.team == 'red'"))
+        self.assertEqual(self.help_of("--operation DELETE"), 'write `team: "red"`')
 
 
 class Examples(Scenario):

@@ -27,6 +27,7 @@
 #include "webhooks/dispatch.h"
 #include "webhooks/reach.h"
 #include "webhooks/simulated.h"
+#include "world/yaml_hints.h"
 
 namespace portcullis::cli {
 namespace {
@@ -105,15 +106,13 @@ class CheckCheckRun {
         continue;
       }
       ++(document.role == input::DocumentRole::kException ? exceptions_ : count_);
-      for (const base::Error& broken : mistakes::FindBrokenExpressions(document, source.report))
-        sink_.Warning(broken);
+      WarnOfExpressions(document, mistakes::FindBrokenExpressions(document, source.report));
       if (!source.loaded) continue;
       CheckWrite(source, *snapshot_->types, report_);
       if (const auto warning = pipeline::ExpiryWarning(document, RunTime(args_)))
         sink_.Warning(*warning);
       CheckMembers(document);
-      for (const base::Error& mistake : mistakes::FindMistakes(document, *snapshot_->types))
-        sink_.Warning(mistake);
+      WarnOfExpressions(document, mistakes::FindMistakes(document, *snapshot_->types));
       WarnOfFields(document, mistakes::FindSelectorsOnSubresources(document.root));
       CheckBesideOthers(document);
       CheckVariables(document);
@@ -172,6 +171,14 @@ class CheckCheckRun {
     }
   }
 
+  // Reports warnings whose hints may propose an edit inside an expression.
+  void WarnOfExpressions(const input::Document& document, base::ErrorList warnings) {
+    for (base::Error& warning : warnings) {
+      world::FitHintToYaml(document, doc::ParsePath(warning.path).value_or({}), warning.hint);
+      sink_.Warning(warning);
+    }
+  }
+
   // What the server says of a member that does not exist is said once, with our help.
   void CheckMembers(const input::Document& document) {
     std::vector<base::Error> unknown = mistakes::FindUnknownMembers(document, *snapshot_->types);
@@ -183,9 +190,8 @@ class CheckCheckRun {
   void CheckBesideOthers(const input::Document& document) {
     const world::PolicySources& policies = inputs_.builder().policies();
     if (document.role == input::DocumentRole::kException) {
-      for (const base::Error& mistake :
-           mistakes::FindExceptionMistakes(document, policies, *snapshot_->types))
-        sink_.Warning(mistake);
+      WarnOfExpressions(document,
+                        mistakes::FindExceptionMistakes(document, policies, *snapshot_->types));
       return;
     }
     const auto data_of = [this](std::string_view ns, std::string_view name) {

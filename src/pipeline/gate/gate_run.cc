@@ -227,6 +227,7 @@ class ApplyRun {
     const engine::ManifestResult& result = filter_.Start(
         document, evaluated, options_.apply.allow_ignores || !options_.apply.baseline.empty());
     report::ResourceResults out;
+    is_deletion_ = result.answer.object.is_null();
     uses_.NoteKind(document.kind);
     has_workloads_ = has_workloads_ || IsWorkload(document.root);
     const auto gap = validation_.AddGap(document, result, !session_.variables().unknown.empty());
@@ -398,7 +399,7 @@ class ApplyRun {
         (!ignored.empty() && options_.apply.show_ignored)) {
       report::Result result =
           results_.Make(document, row, outcome, session_.policies(), session_.types(),
-                        is_finding && writer_->ShowsSource(row));
+                        is_finding && writer_->ShowsSource(row), is_deletion_);
       result.ignored = std::move(ignored);
       if (is_finding && report::IsValidationFailure(row))
         result.policy_place = session_.PlaceOfCrd(row);
@@ -546,6 +547,7 @@ class ApplyRun {
   std::size_t left_out_ = 0;       // findings that nobody asked for
   std::set<std::string> unfixed_;  // sources of rendered objects that --fix would change
   bool has_workloads_ = false;
+  bool is_deletion_ = false;  // the request for the current resource deletes it
   RegistryNotice registry_;
   PolicyUses uses_;
   ValidationNotes validation_{options_.apply.validate, sink_, session_.record()};

@@ -1,5 +1,8 @@
 #include "pipeline/gate/result_maker.h"
 
+#include <span>
+
+#include "doc/accessors.h"
 #include "doc/path.h"
 #include "guide/members.h"
 #include "policy/common/kinds.h"
@@ -19,11 +22,26 @@ std::string HelpForMember(const input::Document& document, std::string_view path
   return help.empty() ? help : "error in the policy: " + help;
 }
 
+// Returns the CEL variables that the row's expression can read.
+std::span<const doc::Value> VariablesOf(const policy::ResultRow& row,
+                                        const world::PolicySources& policies) {
+  const world::PolicySource* source =
+      row.expression.empty() ? nullptr : policies.FindPolicy(*row.policy);
+  if (source == nullptr) return {};
+  // They stand beside the list of validations, in `spec` or in a classic rule's `validate.cel`.
+  const doc::Path path = doc::ParsePath(row.policy_path).value_or({});
+  const bool is_in_rule = path.size() >= 3 && path[1].key == "rules";
+  const doc::Path holder =
+      is_in_rule ? doc::Path{path[0], path[1], path[2], "validate", "cel"} : doc::Path{"spec"};
+  return doc::Items(doc::ValueAt(source->document.root, holder), "variables");
+}
+
 }  // namespace
 
 report::Result ResultMaker::Make(const input::Document& document, const policy::ResultRow& row,
                                  policy::Outcome outcome, world::PolicySources& policies,
-                                 const schema::TypeTable& types, bool with_source) {
+                                 const schema::TypeTable& types, bool with_source,
+                                 bool is_deletion) {
   report::Result out;
   static_cast<policy::ResultRow&>(out) = row;
   out.outcome = outcome;
@@ -45,7 +63,8 @@ report::Result ResultMaker::Make(const input::Document& document, const policy::
     if (row.policy->type != nullptr && row.policy->type->verb == policy::Verb::kDelete) return out;
     // Those of the program itself say in their messages what to write.
     if (out.help.empty() && !row.policy->span.file.empty()) {
-      out.help = remedies_.For(row, out.source.missing, out.texts);
+      out.help = remedies_.For(row, out.source.missing, out.texts, VariablesOf(row, policies),
+                               is_deletion);
     }
   }
   return out;

@@ -21,7 +21,7 @@ class ResultMaker {
   // live as long as the row, the policies and this maker.
   report::Result Make(const input::Document& document, const policy::ResultRow& row,
                       policy::Outcome outcome, world::PolicySources& policies,
-                      const schema::TypeTable& types, bool with_source);
+                      const schema::TypeTable& types, bool with_source, bool is_deletion);
 
  private:
   const report::PolicyTexts* TextsOf(const policy::PolicyInfo& policy,
