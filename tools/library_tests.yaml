@@ -143,7 +143,7 @@ src/telemetry:
 src/world:
   tests: [recorded/apiserver, recorded/kyverno-chainsaw, recorded/kyverno-golden, cli/advice_test, cli/apply_test, cli/classic_test, cli/context_test,
           cli/documents_test, cli/exception_scope_test, cli/kyverno_apply_test, cli/messages_test, cli/mistakes_test, cli/secrets_test, cli/silence_test,
-          cli/limits_test, cli/stored_test]
+          cli/limits_test, cli/new_namespace_test, cli/stored_test]
   slow: [cli/every_command_test, cli/limits_random_test, extra/environments_test]
 src/webhooks:
   tests: [unit/pc_controllers_test, unit/pc_server_test, ctest/chain, ctest/hollow_replay, ctest/review_replay, ctest/webhooks_replay,
@@ -204,7 +204,7 @@ src/server:
 
 # Command line
 src/project:
-  tests: [cli/input_paths_test, cli/repository_test, cli/truthful_output_test, cli/validate_repository_test]
+  tests: [cli/input_paths_test, cli/repository_test, cli/truthful_output_test, cli/validate_repository_test, extra/failed_calls_test]
   slow: [extra/generated_repositories_test, extra/input_accounting_test]
 src/project/config:
   tests: [cli/compatibility_test, cli/editor_schemas_test, extra/environments_test]
@@ -218,7 +218,7 @@ src/project/git:
   tests: [cli/github_action_test, cli/kyverno_pipelines_test, extra/changed_since_test]
   slow: [extra/diff_agreement_test, extra/diff_since_test]
 src/project/gitops:
-  tests: [extra/deployed_objects_test, extra/gitops_test, extra/unchecked_inputs_test]
+  tests: [cli/flux_refusals_test, extra/deployed_objects_test, extra/gitops_test, extra/unchecked_inputs_test]
   slow: [extra/gitops_random_test, extra/gitops_releases_test]
 src/project/graph:
   tests: [extra/changed_since_test, extra/repository_graph_test]
@@ -229,7 +229,7 @@ src/testfile:
   tests: [cli/authoring_test, cli/expected_results_test, cli/gaps_test, cli/kyverno_parity_test, cli/manual_test, cli/policy_coverage_test, cli/test_test]
   slow: [recorded/cases, recorded/public/kyverno-golden/*]
 src/report:
-  tests: [cli/accepted_by_kubernetes_test, cli/ci_annotations_test, cli/compatibility_test, cli/escaping_test, cli/formats_test, cli/gaps_test,
+  tests: [cli/accepted_by_kubernetes_test, cli/brief_output_test, cli/ci_annotations_test, cli/compatibility_test, cli/escaping_test, cli/formats_test, cli/gaps_test,
           cli/hostile_output_test, cli/report_files_test, cli/results_test, cli/secrets_test, cli/test_test, cli/validate_repository_test,
           extra/failed_runs_test]
   slow: [extra/html_test]
