@@ -9,7 +9,7 @@ add_library(simulation STATIC)
 pc_join(simulation api_server.cc causes.cc cluster.cc controller_manager.cc history.cc invariants.cc managed_fields.cc seeded_scheduler.cc
         shrink.cc change_history.cc change_invariants.cc team_history.cc team_invariants.cc
         tenant_history.cc tenant_invariants.cc caller_history.cc caller_invariants.cc member_history.cc
-        member_invariants.cc namespace_history.cc namespace_invariants.cc verdict.cc)
+        member_invariants.cc namespace_history.cc namespace_invariants.cc share_history.cc share_invariants.cc verdict.cc)
 target_link_libraries(simulation PUBLIC pc_background PRIVATE pc_warnings pc_test_warnings)
 target_link_options(simulation INTERFACE ${simulated})
 

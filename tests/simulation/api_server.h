@@ -85,6 +85,7 @@ class ApiServer {
 
   // Blocks if `admit` does.
   Response Handle(const Request& request);
+  Selection Select(const Request& request) const;
   // Nullopt: the request is no watch.
   std::optional<Watch> WatchOf(const Request& request) const;
   // The next events, one on each line. They are an error if the history has expired.
@@ -120,7 +121,6 @@ class ApiServer {
 
  private:
   const background::ApiResource& ResourceOf(const doc::Value& object) const;
-  Selection Select(const Request& request) const;
   doc::Value Discovery(bool is_core);
   Response List(const Selection& selection);
   Response Create(const Request& request, const Selection& selection);

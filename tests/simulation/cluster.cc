@@ -57,6 +57,8 @@ struct Cluster::Call {
   net::HttpCallbacks callbacks;
   net::HttpResponse response;
   std::optional<ApiServer::Watch> watch;
+  // It is set for a list or a watch that has no label selector.
+  std::optional<ApiServer::Selection> collection;
   SeededScheduler::EventId timeout;
   bool has_ended = false;  // for the caller
   bool has_arrived = false;
@@ -105,7 +107,7 @@ class Cluster::Transport final : public net::HttpTransport {
     if (!http.new_connection && replica.silent_connections != 0 &&
         cluster_.now() < replica.silent_until) {
       --replica.silent_connections;
-      cluster_.Note(Kind::kCrash);
+      cluster_.Note(Kind::kSwallowedCall);
     } else if (!replica.is_cut_off)
       scheduler.After(1 + scheduler.dice().Below(4),
                       [&cluster = cluster_, call] { cluster.Receive(call); });
@@ -274,7 +276,10 @@ void Cluster::SilenceIdleConnections() {
   }
 }
 
-void Cluster::Disturb(const Faults& faults) { faults_ = faults; }
+void Cluster::Disturb(const Faults& faults) {
+  faults_ = faults;
+  if (faults.lag != 0) observations_.has_lagged = true;
+}
 
 void Cluster::Heal() {
   faults_ = {};
@@ -464,6 +469,14 @@ void Cluster::Receive(const std::shared_ptr<Call>& call) {
   call->has_arrived = true;
   const bool reads_trigger = call->request.method == "GET" &&
                              call->request.target.find("/deployments/") != std::string::npos;
+  if (call->request.method == "GET" && call->request.target.find('?') != std::string::npos) {
+    ApiServer::Selection selection = server_.Select(call->request);
+    if (selection.is_collection && selection.label.empty()) call->collection = std::move(selection);
+  }
+  if (call->collection && now() < throttled_until_[call->collection->resource->plural]) {
+    Note(Kind::kFailedCall);
+    return Answer(call, {429, server_.Parse(R"({"kind":"Status","message":"throttled"})")});
+  }
   if (faults_.errors != 0 && dice.Chance(faults_.errors)) {
     constexpr std::array kStatuses = {403, 429, 500, 503};
     Note(Kind::kFailedCall);
@@ -489,6 +502,12 @@ void Cluster::Receive(const std::shared_ptr<Call>& call) {
   } else {
     scheduler_.Start([this, call] { Answer(call, server_.Handle(call->request)); });
   }
+}
+
+void Cluster::NoteSighting(const Call& call, std::int64_t version) {
+  if (!call.collection) return;
+  observations_.sightings.push_back(
+      {call.request.replica, call.collection->resource, call.collection->name, version, now()});
 }
 
 void Cluster::NoteStartOfLeader(const Request& read) {
@@ -520,6 +539,8 @@ void Cluster::Answer(const std::shared_ptr<Call>& call, const Response& response
     }
     call->response.status = response.status;
     call->response.body = json::ToString(response.object);
+    if (response.ok() || response.status == 403)
+      NoteSighting(*call, background::CreationOf(response.object).version);
     if (response.status == 404 && call->request.method == "PATCH")
       replicas_[replica].journal_missed_at = now();
     if (response.ok() && call->polls_for_pause)
@@ -530,12 +551,14 @@ void Cluster::Answer(const std::shared_ptr<Call>& call, const Response& response
 
 void Cluster::SendEvents(const std::shared_ptr<Call>& call) {
   if (std::exchange(call->has_events_due, true)) return;
-  scheduler_.After(1 + scheduler_.dice().Below(8 + faults_.lag), [this, call] {
+  const std::uint64_t stall = call->collection ? 0 : std::max(stalled_until_, now()) - now();
+  scheduler_.After(stall + 1 + scheduler_.dice().Below(8 + faults_.lag), [this, call] {
     call->has_events_due = false;
     if (call->has_ended || replicas_[static_cast<std::size_t>(call->request.replica)].is_cut_off)
       return;
     call->response.status = 200;
     call->response.body += server_.Events(*call->watch);
+    NoteSighting(*call, call->watch->version);
     // The callback may cancel the call.
     if (const auto on_data = call->callbacks.on_data) on_data(call->response);
   });

@@ -55,8 +55,9 @@ struct Faults {
 struct Disruption {
   enum class Kind : std::uint8_t {
     kFailedCall,
-    kCrash,    // a replica is killed or wholly or partly cut off, or cannot finish after SIGTERM
-    kRestart,  // it stops in good order
+    kSwallowedCall,  // by a silent connection
+    kCrash,          // a replica is killed or cut off, or cannot finish after SIGTERM
+    kRestart,        // it stops in good order
     kExpiredHistory,
     kNewLeader,  // after one of the others, it reads the journal or first lists the triggers
   };
@@ -64,15 +65,27 @@ struct Disruption {
   std::uint64_t time = 0;
 };
 
+// What a replica has learnt from one answer to a list or a watch.
+struct Sighting {
+  int replica = 0;
+  const background::ApiResource* resource = nullptr;
+  std::string name;  // of the only object that is selected, or empty
+  // The replica knows all changes up to this resourceVersion. It is 0 if a list was forbidden.
+  std::int64_t version = 0;
+  std::uint64_t time = 0;
+};
+
 // What the write log does not show. All times are in milliseconds.
 struct Observations {
   std::vector<Disruption> disruptions;
+  std::vector<Sighting> sightings;    // without those of generated objects
   std::set<std::int64_t> unanswered;  // the resourceVersions of writes whose answer was lost
   // From when to when a replica has waited for a call that it sent while it was cut off.
   std::vector<std::pair<std::uint64_t, std::uint64_t>> timeouts;
   // For each replica, when it was told that the controllers are paused, or no longer are.
   std::array<std::map<std::uint64_t, bool>, 2> pauses;
   std::set<std::string> loaded_policies;  // the UIDs of those that a leader has had
+  bool has_lagged = false;                // a fault has delayed watches at some time
   unsigned trigger_reads = 0;             // by the replicas; each run of a rule begins with one
   unsigned forbidden_trigger_reads = 0;   // that a fault has answered with 403
 };
@@ -120,6 +133,12 @@ class Cluster {
   void CutOff(int replica);
   // The replicas' idle connections swallow the next calls, while new connections work.
   void SilenceIdleConnections();
+  // For that long, the replicas' lists of all objects of the resource get the status 429.
+  void ThrottleLists(std::string_view plural, std::uint64_t milliseconds) {
+    throttled_until_[std::string(plural)] = now() + milliseconds;
+  }
+  // For that long, the watches of generated objects show nothing.
+  void StallGeneratedWatches(std::uint64_t milliseconds) { stalled_until_ = now() + milliseconds; }
   void Disturb(const Faults& faults);
   void Heal();
   void ExpireHistory();
@@ -179,6 +198,7 @@ class Cluster {
   void Receive(const std::shared_ptr<Call>& call);
   void Answer(const std::shared_ptr<Call>& call, const Response& response);
   void SendEvents(const std::shared_ptr<Call>& call);
+  void NoteSighting(const Call& call, std::int64_t version);
   void NoteStartOfLeader(const Request& read);
   void Note(Disruption::Kind kind) { observations_.disruptions.push_back({kind, now()}); }
 
@@ -198,6 +218,8 @@ class Cluster {
   std::list<std::shared_ptr<Call>> watches_;
   int leader_ = 0;
   Faults faults_;
+  std::map<std::string, std::uint64_t> throttled_until_;  // by plural
+  std::uint64_t stalled_until_ = 0;
   std::function<bool(const match::AdmissionRequest&)> refuses_;
   std::function<void(const match::AdmissionRequest&, bool is_answered)> see_;
   std::function<std::uint64_t(const doc::Value&)> delay_of_;

@@ -9,8 +9,15 @@
 #include <initializer_list>
 
 #include "cluster.h"
+#include "kube/reflector.h"
 
 namespace portcullis::simulation {
+
+// The term of one leader.
+struct Leadership {
+  int replica = 0;
+  std::uint64_t since = 0;
+};
 
 class Excuses {
  public:
@@ -113,7 +120,51 @@ class Excuses {
     return changed + kLongestLag + kUnderWay >= now || MayCreateOnOldState(changed, now);
   }
 
+  // Whether any fault or change of leader has come shortly before `from`, or before `to` has passed
+  // by the time of a retry.
+  bool IsDisturbed(std::uint64_t from, std::uint64_t to) const {
+    return MayMiss(from, to) || MayLackLeader(to) || IsCutOffAt(to) || observations_.has_lagged ||
+           Has({kSwallowedCall}, from, to + kUntilRetried);
+  }
+
+  // Returns when a list or a watch first showed the write to the leader, or UINT64_MAX.
+  std::uint64_t WhenShown(const Leadership& leader, const Write& write) const {
+    for (const Sighting& one : observations_.sightings) {
+      if (IsAbout(one, leader, write) && one.version >= write.version) return one.time;
+    }
+    return UINT64_MAX;
+  }
+
+  // Whether the leader had listed the written object's resource by `time`, and its watch has then
+  // taken longer to show the write than it does without a fault.
+  bool IsWatchLate(const Leadership& leader, const Write& write, std::uint64_t time) const {
+    constexpr std::uint64_t kUsualLag = 10;
+    return WhenShown(leader, write) > time + kUsualLag &&
+           std::ranges::any_of(observations_.sightings, [&](const Sighting& one) {
+             return IsAbout(one, leader, write) && one.version != 0 && one.time <= time + kUnderWay;
+           });
+  }
+
+  // Whether a list of the resource was forbidden, and none has succeeded well before `time`.
+  bool IsListForbidden(const Leadership& leader, const background::ApiResource& resource,
+                       std::uint64_t time) const {
+    bool is_forbidden = false;
+    for (const Sighting& one : observations_.sightings) {
+      if (one.replica != leader.replica || one.time < leader.since || one.resource != &resource)
+        continue;
+      if (one.version != 0) return is_forbidden && one.time + kUnderWay >= time;
+      is_forbidden = is_forbidden || one.time <= time;
+    }
+    return is_forbidden;
+  }
+
  private:
+  static bool IsAbout(const Sighting& sighting, const Leadership& leader, const Write& write) {
+    return sighting.replica == leader.replica && sighting.time >= leader.since &&
+           sighting.resource == write.resource &&
+           (sighting.name.empty() || sighting.name == kube::MetadataField(write.object(), "name"));
+  }
+
   using enum Disruption::Kind;
   // A few slow calls.
   static constexpr std::uint64_t kUnderWay = 1000;

@@ -11,6 +11,7 @@
 #include "history.h"
 #include "member_history.h"
 #include "namespace_history.h"
+#include "share_history.h"
 #include "team_history.h"
 #include "tenant_history.h"
 #include "verdict.h"
@@ -25,6 +26,7 @@ Verdict Simulate(const TenantHistory& history, std::uint64_t seed, telemetry::Lo
 Verdict Simulate(const CallerHistory& history, std::uint64_t seed, telemetry::Log& log);
 Verdict Simulate(const MemberHistory& history, std::uint64_t seed, telemetry::Log& log);
 Verdict Simulate(const NamespaceHistory& history, std::uint64_t seed, telemetry::Log& log);
+Verdict Simulate(const ShareHistory& history, std::uint64_t seed, telemetry::Log& log);
 
 // A history with fewer steps and rules that breaks the same invariant with this seed.
 History Shrink(History history, std::uint64_t seed, int invariant, telemetry::Log& log);
@@ -34,6 +36,7 @@ TenantHistory Shrink(TenantHistory history, std::uint64_t seed, int invariant, t
 MemberHistory Shrink(MemberHistory history, std::uint64_t seed, int invariant, telemetry::Log& log);
 NamespaceHistory Shrink(NamespaceHistory history, std::uint64_t seed, int invariant,
                         telemetry::Log& log);
+ShareHistory Shrink(ShareHistory history, std::uint64_t seed, int invariant, telemetry::Log& log);
 CallerHistory Shrink(CallerHistory history, std::uint64_t seed, int invariant, telemetry::Log& log);
 
 }  // namespace portcullis::simulation

@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 
+#include <array>
 #include <cstdio>
 #include <cstdlib>
 #include <iostream>
@@ -23,7 +24,7 @@ namespace {
 
 constexpr const char* kUsage =
     "usage: controller_simulator [--teams | --changes | --tenants | --callers | --members |\n"
-    "                             --namespaces]\n"
+    "                             --namespaces | --shares]\n"
     "                            [--verbose] [--no-shrink] [--traces] COUNT [FIRST_SEED]\n"
     "       controller_simulator --transcript SEED\n"
     "       controller_simulator --serve\n";
@@ -133,6 +134,16 @@ void PrintSteps(const NamespaceHistory& history) {
   for (const NamespaceStep& step : history.steps) std::printf("  %s\n", step.Describe().c_str());
 }
 
+void PrintSteps(const ShareHistory& history) {
+  constexpr std::array kWorkloads = {"", " two-kinds", " two-policies"};
+  std::printf("  setup: %s%s%s%s%s\n", history.is_cel ? "cel" : "classic",
+              history.reads_requester ? " requester" : "",
+              kWorkloads[static_cast<std::size_t>(history.workloads)],
+              history.follows_kyverno ? " after Kyverno" : "",
+              history.settings.kyverno_compat ? " --kyverno-compat" : "");
+  for (const ShareStep& step : history.steps) std::printf("  %s\n", step.Describe().c_str());
+}
+
 void PrintHistory(const auto& history, const Verdict& verdict) {
   PrintSteps(history);
   std::printf("  result: %s\n  writes, by milliseconds since the start:\n%s",
@@ -150,6 +161,7 @@ int Main(std::vector<std::string> words) {
   const bool has_callers = std::erase(words, "--callers") != 0;
   const bool has_members = std::erase(words, "--members") != 0;
   const bool has_namespaces = std::erase(words, "--namespaces") != 0;
+  const bool has_shares = std::erase(words, "--shares") != 0;
   const bool is_transcript = std::erase(words, "--transcript") != 0;
   std::vector<std::uint64_t> numbers;
   for (const std::string& word : words) {
@@ -188,7 +200,7 @@ int Main(std::vector<std::string> words) {
       // Shrinking takes some dozens of runs, so only the first failure gets it.
       if (std::exchange(shrinks, false)) {
         history = Shrink(history, seed, verdict.invariant, quiet);
-        PrintHistory(history, Simulate(history, seed, quiet));
+        PrintHistory(history, Simulate(history, seed, is_verbose ? loud : quiet));
       }
     }
     std::fflush(stdout);
@@ -204,6 +216,8 @@ int Main(std::vector<std::string> words) {
       play(MemberHistory::Draw(seed), seed);
     } else if (has_namespaces) {
       play(NamespaceHistory::Draw(seed), seed);
+    } else if (has_shares) {
+      play(ShareHistory::Draw(seed), seed);
     } else if (has_teams) {
       play(TeamHistory::Draw(seed), seed);
     } else {

@@ -82,6 +82,11 @@ NamespaceHistory Shrink(NamespaceHistory history, std::uint64_t seed, int invari
   return history;
 }
 
+ShareHistory Shrink(ShareHistory history, std::uint64_t seed, int invariant, telemetry::Log& log) {
+  DropSteps(history, &ShareHistory::steps, AttemptOn(history, seed, invariant, log));
+  return history;
+}
+
 CallerHistory Shrink(CallerHistory history, std::uint64_t seed, int invariant,
                      telemetry::Log& log) {
   DropSteps(history, &CallerHistory::steps, AttemptOn(history, seed, invariant, log));
