@@ -24,12 +24,13 @@ add_test(NAME caller_simulation COMMAND controller_simulator --callers $<IF:$<CO
 add_test(NAME repeated_creation COMMAND controller_simulator --callers 1 1641)
 add_test(NAME member_simulation COMMAND controller_simulator --members $<IF:$<CONFIG:Release>,30,2>)
 add_test(NAME namespace_simulation COMMAND controller_simulator --namespaces $<IF:$<CONFIG:Release>,30,2>)
+add_test(NAME share_simulation COMMAND controller_simulator --shares $<IF:$<CONFIG:Release>,100,3>)
 add_test(NAME simulated_api_server COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/contract.py $<TARGET_FILE:controller_simulator>)
 
 add_executable(hold_examples)
 pc_join(hold_examples change_examples.cc day_two_examples.cc deletion_examples.cc leader_change_examples.cc
         journal_examples.cc kept_examples.cc order_examples.cc waiting_examples.cc hold_examples.cc)
-pc_join(hold_examples large_request_examples.cc recording_examples.cc)
+pc_join(hold_examples large_request_examples.cc recording_examples.cc share_examples.cc)
 target_link_libraries(hold_examples PRIVATE simulation pc_warnings pc_test_warnings)
 add_test(NAME hold_examples COMMAND hold_examples WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 

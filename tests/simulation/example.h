@@ -117,6 +117,7 @@ void RunLargeRequestExamples();
 void RunLeaderChangeExamples();
 void RunOrderExamples();
 void RunRecordingExamples();
+void RunShareExamples();
 void RunWaitingExamples();
 
 }  // namespace portcullis::simulation

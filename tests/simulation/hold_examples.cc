@@ -384,6 +384,7 @@ int RunExamples() {
   RunLeaderChangeExamples();
   RunOrderExamples();
   RunRecordingExamples();
+  RunShareExamples();
   RunWaitingExamples();
   AnUpgradeChangesNoObjectAndEndsNoHold();
   ARollbackFindsTheMarksThatItWrote();

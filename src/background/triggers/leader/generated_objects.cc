@@ -8,6 +8,7 @@
 #include <cstddef>
 
 #include "background/cluster/permissions.h"
+#include "background/triggers/model/irreplaceable.h"
 
 namespace portcullis::background {
 namespace {
@@ -191,27 +192,28 @@ Downstream GeneratedObjects::Completed(const Owner& owner, Downstream object) co
   object.has_new_manifest =
       seen != nullptr && seen->has_manifest && seen->layout != object.synced.layout;
   object.is_copy = seen != nullptr && !seen->is_original && !object.is_confirmed;
-  object.has_unwatched_takeover =
-      seen != nullptr && seen->uid == object.uid && seen->owner.trigger_uid != owner.trigger_uid;
-  object.heir.clear();
+  object.heir.reset();
   const auto found = contenders_.empty() ? contenders_.end() : contenders_.find(object.ref.Key());
   if (found == contenders_.end()) return object;
-  const auto heir = std::ranges::find_if(found->second, [&](const Owner& other) {
-    return other.rule == owner.rule && other != owner;
-  });
-  if (heir == found->second.end()) return object;
-  object.heir = heir->trigger_uid;
+  // A trigger that seems to be gone is the last choice, because its watch may only be late.
+  const Owner* heir = nullptr;
+  for (const Owner& other : found->second.owners) {
+    if (other.rule != owner.rule || other == owner) continue;
+    if (heir == nullptr || callbacks_.is_gone(*heir)) heir = &other;
+  }
+  if (heir == nullptr) return object;
   const TriggerState& next = states_.Of(*heir);
-  object.heir_lacks_hold =
-      states_.Of(owner).marks.held_updates.contains(object.uid) &&
-      (!next.marks.held_updates.contains(object.uid) || !next.unsaved_marks.empty());
+  object.heir = {
+      .uid = heir->trigger_uid,
+      .lacks_hold = states_.Of(owner).marks.held_updates.contains(object.uid) &&
+                    (!next.marks.held_updates.contains(object.uid) || !next.unsaved_marks.empty())};
   return object;
 }
 
 bool GeneratedObjects::IsContestedBy(const ObjectRef& object,
                                      const std::function<bool(const Owner&)>& which) const {
   const auto found = contenders_.find(object.Key());
-  return found != contenders_.end() && std::ranges::any_of(found->second, which);
+  return found != contenders_.end() && std::ranges::any_of(found->second.owners, which);
 }
 
 bool GeneratedObjects::Shows(const Owner& owner, const Downstream& object) const {
@@ -263,13 +265,47 @@ const GeneratedObjects::Seen* GeneratedObjects::Find(const ObjectRef& ref) const
   return found == entries.end() ? nullptr : &found->second.stored;
 }
 
-std::set<std::string> GeneratedObjects::Withdraw(const Owner& owner) {
-  std::set<std::string> keys = std::exchange(states_.Edit(owner).contested, {});
-  for (const std::string& key : keys) {
-    contenders_[key].erase(owner);
-    if (contenders_[key].empty()) contenders_.erase(key);
+void GeneratedObjects::Contest(const Owner& owner, const std::string& key, bool is_irreplaceable) {
+  contenders_[key].owners.insert(owner);
+  contenders_[key].is_irreplaceable |= is_irreplaceable;
+  states_.Edit(owner).contested.insert(key);
+}
+
+void GeneratedObjects::NoteTaken(const Owner& from, const Owner& to, const Downstream& object) {
+  const auto& rules = env_.view->catalog->rules();
+  const auto rule = std::ranges::find(rules, to.rule, &TriggerRule::id);
+  if (rule == rules.end() || !rule->synchronizes) return;
+  const std::string key = object.ref.Key();
+  const bool is_irreplaceable = IsIrreplaceable(object, rule->is_random);
+  const bool has_new_rule = from.rule != to.rule;
+  if (has_new_rule && !is_irreplaceable) return;
+  std::set<std::string> triggers{from.trigger_uid};
+  if (has_new_rule && contenders_.contains(key)) {
+    for (const Owner& other : contenders_.at(key).owners) {
+      if (other.rule == from.rule) triggers.insert(other.trigger_uid);
+    }
   }
-  return keys;
+  for (const std::string& uid : triggers) {
+    const Owner heir{to.rule, uid};
+    // Without the trigger's request, the rule could not write the object for it. A binding would go
+    // on naming the users of the trigger that has handed it back.
+    const bool lacks_request = DependsOnRequest(*rule) && states_.Of(heir).request.empty();
+    if (heir == to || callbacks_.is_gone(heir) || (lacks_request && !is_irreplaceable)) continue;
+    Contest(heir, key, is_irreplaceable);
+    // A new rule may not want the object for this trigger. And a running job may have read the
+    // object before it was taken, so that it would withdraw the heir.
+    if (has_new_rule || callbacks_.is_running(heir)) callbacks_.notify(heir, kResync, nullptr);
+  }
+}
+
+void GeneratedObjects::Withdraw(const Owner& owner,
+                                const std::function<bool(const std::string&)>& stays) {
+  std::erase_if(states_.Edit(owner).contested, [&](const std::string& key) {
+    if (stays(key)) return false;
+    contenders_[key].owners.erase(owner);
+    if (contenders_[key].owners.empty()) contenders_.erase(key);
+    return true;
+  });
 }
 
 void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
@@ -326,15 +362,31 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   Pair(owner, outcome.objects);
   state.maybe_created.insert(outcome.maybe_created.begin(), outcome.maybe_created.end());
   PairCreated(state);
+  for (const auto& [object, former] : outcome.taken) NoteTaken(former, owner, object);
   if (is_repeated && !outcome.awaits_heirs) return;
   state.stale_clones = outcome.stale_clones;
   state.exception = outcome.exception;
-  const std::set<std::string> before = Withdraw(owner);
+}
+
+void GeneratedObjects::LearnContested(const Owner& owner, const RuleTask& task,
+                                      const RuleOutcome& outcome) {
+  // A request that the rule does not match is only one among many, and shows nothing.
+  if (!task.request.empty() && !outcome.matched) return;
+  const bool is_repeated = outcome.error && IsTransient(*outcome.error);
+  const bool is_gone = outcome.takes_trigger_for_deleted ||
+                       (!outcome.has_trigger && !outcome.error && task.request.empty());
+  const std::set<std::string> before = states_.Of(owner).contested;
+  Withdraw(owner, [&](const std::string& key) {
+    const bool may_be_wanted = !is_gone && (!outcome.unwritten || outcome.unwritten->contains(key));
+    return may_be_wanted && (is_repeated || contenders_.at(key).is_irreplaceable);
+  });
   for (const ObjectRef& object : outcome.contested) {
-    contenders_[object.Key()].insert(owner);
-    state.contested.insert(object.Key());
+    const Seen* seen = Find(object);
+    const Downstream other{
+        .ref = object, .uid = {}, .is_clone = seen != nullptr && seen->source != 0};
+    Contest(owner, object.Key(), IsIrreplaceable(other, task.rule->is_random));
     // The contested object may have been deleted since the rule read it.
-    if (!before.contains(object.Key()) && Find(object) == nullptr)
+    if (!before.contains(object.Key()) && seen == nullptr)
       callbacks_.notify(owner, kResync, nullptr);
   }
 }
@@ -368,7 +420,7 @@ void GeneratedObjects::Unpair(const Owner& owner) {
     known.outlives_trigger = true;
     if (std::exchange(known.is_paired, false)) has_pairing_changed_ = true;
     if (!contenders_.contains(known.ref.Key())) continue;
-    for (const Owner& other : contenders_[known.ref.Key()]) {
+    for (const Owner& other : contenders_[known.ref.Key()].owners) {
       if (other != owner) callbacks_.notify(other, kResync, nullptr);
     }
   }
@@ -442,7 +494,8 @@ void GeneratedObjects::OnDownstream(const ObjectRef& ref, const Seen* before, co
   }
   if (after != nullptr) return OnAppeared(ref, *after, before, is_same ? &former : nullptr);
   if (!contenders_.contains(ref.Key())) return;
-  for (const Owner& owner : contenders_[ref.Key()]) callbacks_.notify(owner, kResync, nullptr);
+  for (const Owner& owner : contenders_[ref.Key()].owners)
+    callbacks_.notify(owner, kResync, nullptr);
 }
 
 void GeneratedObjects::OnWritten(const ObjectRef& ref, const Seen& after) {
@@ -496,8 +549,7 @@ void GeneratedObjects::OnAppeared(const ObjectRef& ref, const Seen& after, const
         env_.own_writes.Contains(ref.Key(), after.created.version).value_or(after.is_by_controller);
     known->is_paired = known->is_paired || (former->is_paired && stays_paired);
     known->is_unknown_to_kyverno = former->is_unknown_to_kyverno;
-    known->was_shared = former->was_shared ||
-                        (former->is_paired && before->owner.trigger_uid != after.owner.trigger_uid);
+    if (former->is_paired) NoteTaken(before->owner, after.owner, *known);
     if (!known->synced.is_known()) known->synced = former->synced;
     callbacks_.moved(before->owner, after.owner, after.uid);
   }
@@ -529,7 +581,8 @@ void GeneratedObjects::Retain(const std::function<bool(const Owner&)>& keep) {
     std::erase_if(state.objects, [](const Downstream& object) {
       return object.minutes_expected.value_or(0) > kLongestExpectedMinutes;
     });
-    if (!state.contested.empty() && !keep(owner)) Withdraw(owner);
+    if (!state.contested.empty() && !keep(owner))
+      Withdraw(owner, [](const std::string&) { return false; });
     if (!state.stale_clones.empty() && !keep(owner)) state.stale_clones.clear();
   }
   // Run the rule again for objects that the watch has still not shown. No event comes for an object

@@ -45,6 +45,8 @@ class GeneratedObjects {
     std::function<void()> synced;
     // Returns whether a job is running for the owner's trigger.
     std::function<bool(const Owner& owner)> is_running;
+    // Returns whether the owner's trigger is missing from the lists of all its rule's triggers.
+    std::function<bool(const Owner& owner)> is_gone;
   };
 
   // The references must outlive this object. It keeps each owner's generated and contested objects
@@ -95,8 +97,10 @@ class GeneratedObjects {
   std::vector<std::string> TriggersOf(const std::string& rule) const;
 
   // Records the outcome of running the owner's rule, and pairs and watches the generated objects.
-  // If the owner contests another generated object, it is notified when that object is deleted.
   void Learn(const Owner& owner, const RuleOutcome& outcome);
+  // Records which objects the owner contests after that run. The owner is notified when one of them
+  // is deleted.
+  void LearnContested(const Owner& owner, const RuleTask& task, const RuleOutcome& outcome);
   // During a migration from Kyverno, the controllers delete only what Kyverno would delete too.
   // This marks the rule's objects as ones that Kyverno would have lost track of. Their deletion is
   // then left to the user, until an admission request runs the rule for them again.
@@ -156,6 +160,10 @@ class GeneratedObjects {
     std::optional<kube::Informer<Seen>> informer;
   };
   using Key = kube::Informer<Seen>::Key;
+  struct Contenders {
+    std::set<Owner> owners;
+    bool is_irreplaceable = false;
+  };
   // The labels of a possible source. They are kept only where a rule selects sources by label.
   struct Labels {
     // It is null if the labels were not kept. MayMatch then returns true.
@@ -207,8 +215,13 @@ class GeneratedObjects {
   void OnSource(Sources& sources, const ObjectRef& ref, const Labels* before, const Labels* after);
   void NotifyOfSource(const Owner& owner, const ObjectRef& source) const;
   const Seen* Find(const ObjectRef& ref) const;
-  // Clears the owner's set of contested objects, and returns their keys.
-  std::set<std::string> Withdraw(const Owner& owner);
+  void Contest(const Owner& owner, const std::string& key, bool is_irreplaceable);
+  // The object has passed to `to`, or is about to. This makes the trigger of `from` an heir at
+  // once, because the new trigger may be gone before the rule has run for the old one again. If an
+  // irreplaceable object passes to another rule, it also takes its other heirs along.
+  void NoteTaken(const Owner& from, const Owner& to, const Downstream& object);
+  // The owner stops contesting each object for whose ObjectRef::Key `stays` is false.
+  void Withdraw(const Owner& owner, const std::function<bool(const std::string&)>& stays);
 
   Environment& env_;
   TriggerStates& states_;
@@ -221,7 +234,7 @@ class GeneratedObjects {
   // The number of clones for each value of Seen::source.
   std::map<std::size_t, std::size_t> clones_;
   // The owners that contest each object, by ObjectRef::Key.
-  std::map<std::string, std::set<Owner>> contenders_;
+  std::map<std::string, Contenders> contenders_;
   std::map<std::string, Sources> sources_;
   std::uint64_t clock_ = 0;
   // The changes that the watch has shown while our own write of the object awaited its response.

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <ranges>
 #include <string_view>
 #include <utility>
 
@@ -124,6 +125,10 @@ base::Result<bool> IsOwnRequest(Environment& env, const match::AdmissionRequest&
   return FieldAt(self.object, {"status", "userInfo"}).StringAt("username") == user;
 }
 
+std::size_t ShardOfQueueKey(const std::string& key) {
+  return static_cast<std::size_t>(key.front() - '0');
+}
+
 // Returns true if the rule is loaded, or is known to be removed. The API server is asked about a
 // removed rule, because it may have come back.
 bool IsLoadedOrGone(ClusterClient& client, const PolicyView& view, const RemovedRuleSet& removed,
@@ -159,6 +164,7 @@ void RequestInbox::OnJournalChanged(std::size_t shard, const JournalGuard::Entri
     if (before != nullptr && before->contains(key) && !removed_.contains(key)) continue;
     const std::string object = digit + key.substr(0, key.find('.'));
     if (before == nullptr) found_at_start_.insert(object);
+    if (!removed_.contains(key)) tickets_[object].try_emplace(key, last_ticket_);
     queue_.Hurry(object, kUntilStoredMilliseconds);
   }
   std::erase_if(started_creations_, [&](const auto& item) {
@@ -182,6 +188,46 @@ std::vector<std::string> RequestInbox::QueuedKeysOf(const ObjectRef& object) con
 
 void RequestInbox::OnChanged(const ObjectRef& object) {
   for (const std::string& key : QueuedKeysOf(object)) queue_.Hurry(key);
+}
+
+std::uint64_t RequestInbox::Recheck() {
+  for (const auto& [key, entries] : tickets_) queue_.Hurry(key);
+  return ++last_ticket_;
+}
+
+std::vector<RequestInbox::Unhandled> RequestInbox::ListUnhandled() const {
+  std::vector<Unhandled> out;
+  for (const auto& [key, batch] : open_) {
+    // The first request is with the handler.
+    for (const AcceptedRequest& one : batch->accepted | std::views::drop(1))
+      out.push_back({.ticket = batch->ticket, .rule = one.rule, .trigger_uid = one.uid});
+  }
+  for (const auto& [key, entries] : tickets_) {
+    const auto open = open_.find(key);
+    const bool is_known = open != open_.end() && !open->second->accepted.empty();
+    out.push_back({.ticket = std::ranges::min(entries | std::views::values),
+                   .rule = {},
+                   .is_for_namespaced_rules = ShardOfQueueKey(key) == kRequestShards.back(),
+                   .trigger_uid = is_known ? open->second->accepted.back().uid : ""});
+  }
+  return out;
+}
+
+void RequestInbox::NoteComparison(const std::string& key, const JournalGuard::Entries& read,
+                                  std::uint64_t began, Batch& batch) {
+  batch.ticket = began;
+  const auto found = tickets_.find(key);
+  if (found == tickets_.end()) return;
+  for (const std::string& entry : batch.decided) {
+    if (const auto ticket = found->second.extract(entry))
+      batch.ticket = std::min(batch.ticket, ticket.mapped());
+  }
+  const JournalGuard::Entries now = guard_.EntriesOf(batch.shard, key.substr(1));
+  std::erase_if(found->second, [&now](const auto& item) { return !now.contains(item.first); });
+  for (auto& [entry, ticket] : found->second) {
+    if (batch.is_compared && read.contains(entry)) ticket = began;
+  }
+  if (found->second.empty()) tickets_.erase(found);
 }
 
 bool RequestInbox::IsCatchingUp() const {
@@ -333,32 +379,40 @@ void RequestInbox::Reconcile(const std::string& key, const controllers::WorkQueu
   if (const auto open = open_.find(key); open != open_.end())
     return open->second->accepted.empty() && !removing_.contains(key) ? Remove(key, done)
                                                                       : done({});
-  const auto shard = static_cast<std::size_t>(key.front() - '0');
+  const std::size_t shard = ShardOfQueueKey(key);
   const std::string object = key.substr(1);
   Known known{object, guard_.EntriesOf(shard, object)};
   if (known.entries.empty()) {
     found_at_start_.erase(key);
+    tickets_.erase(key);
     return done({});
   }
   for (const auto& [entry, packed] : known.entries) {
     if (removed_.contains(entry)) known.removed.insert(entry);
   }
   if (started_creations_.contains(key)) known.started_creations = started_creations_.at(key);
+  const auto shared = std::make_shared<const Known>(std::move(known));
   jobs_.Run(
-      [shard, known = std::move(known), view = env_.view,
-       removed = removed_rules_](Environment& env) {
+      [shard, shared, view = env_.view, removed = removed_rules_](Environment& env) {
         auto batch = std::make_shared<Batch>();
         batch->shard = shard;
         batch->is_compared = true;
-        if (const base::Result<void> read = Read(env, *view, *removed, known, *batch); !read.ok()) {
+        if (const base::Result<void> read = Read(env, *view, *removed, *shared, *batch);
+            !read.ok()) {
           env.Fail(Controller::kGenerate, "a recorded request", read.error());
           *batch = {batch->shard, {}, {}, true};
         }
         return batch;
       },
-      [this, key, done](const std::shared_ptr<Batch>& batch) {
+      [this, key, done, shared, began = last_ticket_](const std::shared_ptr<Batch>& batch) {
+        NoteComparison(key, shared->entries, began, *batch);
         if (batch->is_compared && batch->accepted.empty()) found_at_start_.erase(key);
-        if (batch->decided.empty() || is_stopped_) return done({batch->waits});
+        if (batch->decided.empty() || is_stopped_) {
+          done({batch->waits});
+          // Recheck could not hurry the key during this comparison.
+          if (batch->waits && began != last_ticket_) queue_.Hurry(key);
+          return;
+        }
         open_[key] = batch;
         if (!batch->creations.empty()) started_creations_[key].merge(batch->creations);
         done({});

@@ -46,7 +46,12 @@ TriggerController::TriggerController(Environment& env, ReportQueue& reports)
       generated_(env, states_, checkpoint_.rules,
                  {std::bind_front(&TriggerController::OnGenerated, this),
                   std::bind_front(&TriggerController::OnMoved, this), [this] { SweepNew(); },
-                  [this](const Owner& owner) { return queue_->IsRunning(owner.trigger_uid); }}),
+                  [this](const Owner& owner) { return queue_->IsRunning(owner.trigger_uid); },
+                  [this](const Owner& owner) {
+                    const auto state = rules_.find(owner.rule);
+                    return triggers_.Find(owner.trigger_uid) == nullptr &&
+                           (state == rules_.end() || state->second->IsSwept());
+                  }}),
       removed_(env, checkpoint_.rules, generated_, held_, states_,
                {std::bind_front(&TriggerController::ObstaclesToDeletion, this),
                 [this] {
@@ -99,7 +104,10 @@ void TriggerController::Load() {
                                     held_,
                                     removed_.confirmed(),
                                     removed_.reserved(),
-                                    offered_};
+                                    offered_,
+                                    inbox_,
+                                    std::bind_front(&TriggerController::SuccessorsOf, this),
+                                    std::bind_front(&TriggerController::UndecidedSuccessor, this)};
     queue_.emplace(env_, parts);
     unattended_.emplace(env_, parts, *queue_);
     Update();
@@ -324,6 +332,7 @@ void TriggerController::OnTrigger(const TriggerWatches::Change& change) {
   for (const auto& [id, state] : rules_) {
     const TriggerRule& rule = *state->rule;
     if (!state->followed.contains(path) || !IsInScope(rule, change.object)) continue;
+    if (change.type != Type::kDeleted) state->trigger_changed_milliseconds = uv_now(env_.loop());
     TriggerQueue::Item item{state};
     const bool is_skipped = (change.is_own && rule.skips_own_requests) ||
                             env_.view->excluded_namespaces.contains(change.object.ns);

@@ -74,8 +74,6 @@ class TriggerController {
   using GivenUp = std::map<std::string, std::vector<std::pair<std::string, const Downstream*>>>;
 
   struct RuleState : ActiveRule {
-    // The hash of the last version of the rule that ReconcileRule has handled, or 0.
-    std::int64_t digest = 0;
     // The TriggerRule::content_digest of the last version that ReconcileRule has handled.
     std::int64_t content_digest = 0;
     std::uint64_t exceptions_digest = 0;
@@ -87,16 +85,11 @@ class TriggerController {
     Cause cause_of_edit = kRuleChanged;
     // True once FindLostTriggers has queued the triggers that have objects but seem to be gone.
     bool has_queued_lost_triggers = false;
-    // The API paths of the trigger resources for which this version's sweep has been queued.
-    std::set<std::string> swept;
     // The API paths of the trigger resources whose watch events are passed to the rule.
     std::set<std::string> followed;
     // The key is the ID of the offering rule and the UID of the object. A rule that takes an object
     // over can give it up again at once, and that is a new offer.
     std::map<std::pair<std::string, std::string>, OfferStage> offers;
-
-    // Returns true if the loaded version of the rule has been queued for all its triggers.
-    bool IsSwept() const { return digest == rule->digest && swept.size() == resources.size(); }
   };
 
   static bool IsInScope(const TriggerRule& rule, const ObjectRef& object) {
@@ -142,6 +135,12 @@ class TriggerController {
   // generates.
   static bool IsUndecided(const RuleState& state, const std::string& id, const Downstream& object,
                           bool is_overdue);
+  // Returns the rules that could take the object over from the rule `id`.
+  std::vector<const ActiveRule*> SuccessorsOf(const std::string& id,
+                                              const Downstream& object) const;
+  // The trigger of `object` is gone. Names a rule that has yet to decide whether it takes the
+  // object over from the rule `id`, or returns "" if there is none.
+  std::string UndecidedSuccessor(const std::string& id, const Downstream& object);
   RemovedRules::Obstacles ObstaclesToDeletion(const std::string& id, bool is_overdue) const;
   // Returns the UIDs of the triggers for which removed rules have left clones behind, of a kind
   // that `rule` can generate.

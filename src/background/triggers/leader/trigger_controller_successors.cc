@@ -18,6 +18,8 @@ namespace portcullis::background {
 
 namespace {
 
+constexpr std::uint64_t kWhileUndecidedMilliseconds = 250;
+
 // Returns true if the object's rule is still loaded but no longer generates it. The result is false
 // for an object that a user has made their own, or that stays only because a PolicyException covers
 // its trigger.
@@ -65,8 +67,8 @@ bool MayReplace(const TriggerQueue::Item& item, const std::string& id, const Mom
                 const Downstream& object) {
   const ActiveRule& rule = *item.rule;
   if (rule.since > since) return true;
-  // If only writes have failed, `failed_takeovers` lists all objects that the rule would take.
-  if (item.settled_causes == item.causes && !item.failed_takeovers.contains(object.ref.Key()))
+  // If only writes have failed, `unwritten` lists all objects that the rule would take.
+  if (item.settled_causes == item.causes && !item.unwritten.contains(object.ref.Key()))
     return false;
   return MayHaveGainedObjects(*rule.rule) && rule.written > since && !GrantsAccess(object) &&
          MaySucceed(*rule.rule, id) &&
@@ -143,7 +145,6 @@ void TriggerController::OfferToTenants() {
 }
 
 void TriggerController::OfferObjects() {
-  constexpr std::uint64_t kWhileUndecided = 250;
   auto offered = std::make_shared<OfferedObjects>();
   GivenUp given_up;
   for (const auto& [owner, state] : states_.all()) {
@@ -160,7 +161,8 @@ void TriggerController::OfferObjects() {
     if (!state->IsSwept()) continue;
     ResumeSplit(state);
     NoteOfferedKeys(*state, given_up);
-    if (!AdvanceOffers(state, given_up) && !env_.paused) offer_.StartWithin(kWhileUndecided);
+    if (!AdvanceOffers(state, given_up) && !env_.paused)
+      offer_.StartWithin(kWhileUndecidedMilliseconds);
   }
 }
 
@@ -179,8 +181,7 @@ void TriggerController::NoteOfferedKeys(RuleState& state, const GivenUp& given_u
 std::set<std::string> TriggerController::FailedTakeoversOf(const RuleState& state) const {
   std::set<std::string> out;
   queue_->ForEach([&](const ObjectRef&, const TriggerQueue::Item& item) {
-    if (item.rule.get() == &state)
-      out.insert(item.failed_takeovers.begin(), item.failed_takeovers.end());
+    if (item.rule.get() == &state) out.insert(item.unwritten.begin(), item.unwritten.end());
   });
   return out;
 }
@@ -265,6 +266,25 @@ std::string TriggerController::ObstacleToDeletion(const Owner& owner, const Down
              "delete it";
     // A newer rule cannot tell whether it wants the object while it fails.
     if (queue_->Has(owner.trigger_uid, id)) return WaitsFor(id);
+  }
+  return {};
+}
+
+std::vector<const ActiveRule*> TriggerController::SuccessorsOf(const std::string& id,
+                                                               const Downstream& object) const {
+  std::vector<const ActiveRule*> out;
+  for (const auto& [other, state] : rules_) {
+    if (CanGenerateKindOf(*state->rule, object) && MaySucceed(*state->rule, id))
+      out.push_back(state.get());
+  }
+  return out;
+}
+
+std::string TriggerController::UndecidedSuccessor(const std::string& id, const Downstream& object) {
+  for (const auto& [other, state] : rules_) {
+    if (!IsUndecided(*state, id, object, state->HasListedTriggers(triggers_))) continue;
+    offer_.StartWithin(kWhileUndecidedMilliseconds);
+    return PolicyKey::OfRule(other).Describe() + ", which may take it over";
   }
   return {};
 }

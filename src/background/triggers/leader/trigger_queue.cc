@@ -35,6 +35,16 @@ constexpr std::size_t kMaxUnkeptBytes = std::size_t{8} << 20;
 // CRDs while an API server starts.
 constexpr std::uint64_t kLongestUnservedMilliseconds = 600'000;
 
+// Returns true if deletions need no longer wait for the rule to be evaluated for a trigger: the run
+// has found out what the trigger wants, or the rule keeps failing with a lasting error.
+bool HasEvaluated(const RuleOutcome& outcome, const Failures& failures) {
+  constexpr unsigned kAwaitedAttempts = 6;
+  if (!outcome.predecessor.empty()) return false;
+  if (!outcome.error || outcome.unwritten || outcome.takes_trigger_for_deleted) return true;
+  return !IsTransient(*outcome.error) &&
+         (failures.quick_retries_exhausted || failures.attempts + 1 >= kAwaitedAttempts);
+}
+
 // Adds the UID to the rule's lost triggers. The set is copied, because running tasks share it.
 void NoteLostTrigger(const ActiveRule& rule, const std::string& uid) {
   if (rule.lost_triggers != nullptr && rule.lost_triggers->contains(uid)) return;
@@ -78,7 +88,7 @@ void TriggerQueue::Add(const std::string& uid, const ObjectRef& trigger, Item it
     item.order = std::max<std::int64_t>(last_order_ + 1, now.count());
   }
   last_order_ = std::max(last_order_, item.order);
-  item.serial = ++last_serial_;
+  item.serial = item.unevaluated_serial = ++last_serial_;
   item.urgency = std::min(item.urgency, UrgencyOf(uid, item));
   Revive(work, [&](const Item& failed) {
     return failed.rule == item.rule && failed.request == item.request;
@@ -124,6 +134,7 @@ void TriggerQueue::Retry(const std::string& uid, const controllers::WorkQueue::D
 
 void TriggerQueue::OnPauseToggled() {
   for (auto& [uid, work] : work_) KeepRequests(uid, work);
+  RepeatChecks();
   queue_.Resume();
 }
 
@@ -208,6 +219,7 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
       // may itself be a waiting deletion.
       if (awaits_run ? work.running.back().serial == 0 : !parts_.store.IsSaving(owner))
         item.serial = 0;
+      if (awaits_run && work.running.back().IsWaiting()) item.unevaluated_serial = 0;
       work.waiting.push_back(std::move(item));
       continue;
     }
@@ -244,7 +256,9 @@ void TriggerQueue::OnRunEnded(const TriggerJob& run, const controllers::WorkQueu
     if (outcome.unpairs && !outcome.has_trigger && run.tasks[number].request.empty())
       NoteLostTrigger(*item.rule, run.uid);
     Learn(run, run.tasks[number], outcome);
-    NoteWaitingDeletions(outcome, item);
+    NoteWaits(run.tasks[number], outcome, item);
+    if (outcome.unwritten) item.unwritten = *outcome.unwritten;
+    if (HasEvaluated(outcome, item.failures)) item.unevaluated_serial = 0;
     // A conflict or a lost response is routine, so the item keeps its urgency for this many
     // retries, and deletions go on waiting for it.
     constexpr unsigned kRetriesInTurn = 3;
@@ -306,6 +320,7 @@ void TriggerQueue::Learn(const TriggerJob& run, const RuleTask& task, const Rule
       parts_.states.Edit({one.rule, run.uid}).likely_wanted_by[rule.id] = *outcome.likely_objects;
   }
   parts_.generated.Learn(owner, outcome);
+  parts_.generated.LearnContested(owner, task, outcome);
   parts_.store.SetMarks(owner, MarksAfter(parts_.states.Of(owner), task, outcome, *run.view));
   for (const Downstream& object : outcome.objects) {
     if (object.synced.is_known() && task.state.marks.held_updates.contains(object.uid))
@@ -406,10 +421,9 @@ bool TriggerQueue::OnFailure(const TriggerJob& run, std::size_t number, Item& it
   if (outcome.has_tried_creation && rule.synchronizes && rule.is_volatile && !rule.has_one_target)
     NoteUnfinished(run.uid, run.trigger, item);
   if (outcome.has_replaced_values) item.causes |= kValuesReplaced;
-  if (!is_transient) item.failed_takeovers = outcome.failed_takeovers;
   if (outcome.only_refusals_remain) item.settled_causes = item.causes;
   if (is_transient && !task.quick_retries_exhausted && run.trigger.resource != nullptr &&
-      task.lost_triggers != nullptr)
+      task.lost_triggers != nullptr && !outcome.only_deletions_wait && !outcome.awaits_heirs)
     last_failure_ = uv_now(env_.loop());
   const bool is_news = !is_transient && item.problem != outcome.error->message;
   if (outcome.has_written || is_news)
@@ -479,6 +493,8 @@ void TriggerQueue::SetAside(const std::string& uid, Work& work, Item item, std::
     unkept_bytes_ += item.unkept_bytes = item.request.size();
   }
   EndTurn(item);
+  // A rule that is crowded with lasting errors gets too few attempts to reach HasEvaluated.
+  if (item.failures.outages == 0) item.unevaluated_serial = 0;
   work.failed.push_back(std::move(item));
   retries_.Add(uid, delay);
 }

@@ -27,106 +27,16 @@
 #include "background/reports/report_queue.h"
 #include "background/triggers/journal/kept_triggers.h"
 #include "background/triggers/journal/sync_state_store.h"
+#include "background/triggers/leader/active_rule.h"
 #include "background/triggers/leader/generated_objects.h"
 #include "background/triggers/leader/grace_periods.h"
 #include "background/triggers/leader/held_objects.h"
 #include "background/triggers/leader/trigger_job.h"
 #include "background/triggers/leader/trigger_watches.h"
+#include "background/triggers/leader/waiting_deletion.h"
 #include "background/triggers/model/timed_decisions.h"
 
 namespace portcullis::background {
-
-// Several triggers can generate the same object, as when all Pods of a namespace share a Secret.
-// Before such an object is deleted, a search looks for an *heir*: a trigger that still needs it.
-// The search runs the rule for the triggers whose results the leader does not know. Those with
-// unfinished work come last. The following come first, and are all called *older* below:
-// - Triggers that are older than the rule, so that it has never run for them.
-// - Triggers without a stored admission request, which may borrow one from a rule whose objects
-//   this rule may take over.
-// - If the rule needs stored requests, triggers that want an object which belongs to somebody else.
-struct TriggerSearch {
-  // The UIDs of the triggers to check. They are queued in portions, as a rule can match every Pod.
-  std::vector<std::string> unqueued;
-  std::set<std::string> queued;
-  // How many entries at the end of `unqueued` are older triggers. The search takes entries from the
-  // end.
-  std::size_t older_unqueued = 0;
-  // The older triggers in `queued` that still have one of their first few attempts ahead of them.
-  std::set<std::string> older_queued;
-  // True if the deletion of an RBAC object waits for the older triggers. They then get the urgency
-  // of that deletion, a few at a time, so that routine work cannot delay the end of the access.
-  bool delays_revocation = false;
-  // True while some trigger of the search still has one of its first few attempts ahead of it.
-  bool is_running = false;
-
-  bool AwaitsOlderTriggers() const { return older_unqueued != 0 || !older_queued.empty(); }
-  // Returns true if the object's deletion must wait for this search. Every object waits while
-  // `is_running`. After that, RBAC objects and clones are deleted, because access must be revoked
-  // promptly. Other objects go on waiting while any trigger has a transient error.
-  bool Delays(const Downstream& object) const {
-    return is_running || (!queued.empty() && !GrantsAccess(object));
-  }
-};
-
-// What the leader knows about a loaded rule. All queued items of the rule share this record.
-struct ActiveRule {
-  std::string id;
-  std::string policy_uid;
-  // Points into Environment::view. It is null once the rule is no longer loaded.
-  const TriggerRule* rule = nullptr;
-  // When the rule began to match its triggers.
-  Moment since;
-  // When the user wrote the version of the rule that this leader has loaded.
-  Moment written;
-  // When Portcullis first loaded the rule, in Unix seconds.
-  std::int64_t followed_since = 0;
-  // True once all of the rule's objects have been compared with the rule since `followed_since`.
-  bool is_compared = false;
-  // When the journal was upgraded from Portcullis 0.2 or earlier, in Unix seconds, or 0 if it never
-  // was.
-  std::int64_t upgraded_at = 0;
-  // True if the controllers have just stopped predicting what Kyverno would delete (docs/holds.md).
-  // Deletions that were already due are then left to the user.
-  bool holds_due_deletions = false;
-  // True once this leader has run the rule for all of its triggers.
-  bool has_ended_first_pass = false;
-  // True if this leader has loaded an earlier version of the rule.
-  bool saw_edit = false;
-  // The resources of the rule's triggers, by API path.
-  std::map<std::string, ResourcePtr> resources;
-  // A rule that is deleted and created again gets a new number.
-  unsigned incarnation = 0;
-  // The record of the deleted rule with the same ID, if this leader has seen it go.
-  std::optional<RuleRecord> predecessor;
-  // The IDs of the rules that this one is known to replace, as when a policy is renamed. It may use
-  // the admission requests that they have stored.
-  std::set<std::string> replaced_rules;
-  // The UIDs of triggers that seem to be gone, although the labels of the rule's objects name them.
-  mutable std::shared_ptr<const std::set<std::string>> lost_triggers;
-  // True if the rest of the current pass over all triggers (a *sweep*) can be skipped, because the
-  // rule mutates the same objects for every trigger and has done so once.
-  mutable bool is_sweep_done = false;
-  // When the source of a clone changes, one job checks that the policy is still current. This is
-  // the source's resourceVersion at the last such check, or 0.
-  mutable std::int64_t checked_source = 0;
-  // Searches this rule's triggers for heirs to the rule's own objects.
-  mutable TriggerSearch heir_search;
-  // The UIDs of the objects for which `heir_search` has been started.
-  mutable std::set<std::string> searched_objects;
-  // Searches this rule's triggers for heirs to the objects that other rules are about to delete.
-  mutable TriggerSearch takeover_search;
-  // Maps the ID of another rule to the ObjectRef::Key of each of its objects that this rule may
-  // take over. It is empty unless this rule needs the other rules' stored admission requests to
-  // find out whether it generates those objects.
-  std::map<std::string, std::shared_ptr<const std::set<std::string>>> offered_keys;
-
-  // Returns when the policy was last written, in Unix seconds. For a policy from a file, it returns
-  // when the rule first appeared.
-  std::int64_t WrittenAt() const {
-    return policy_uid.empty() ? since.seconds : std::max(since.seconds, written.seconds);
-  }
-  bool IsNewerThan(const Downstream& object) const { return object.created <= WrittenAt(); }
-};
 
 // Returns the text by which log messages name the rule's policy and the trigger.
 std::string SubjectOf(const std::string& rule, const ObjectRef& trigger, const std::string& uid);
@@ -136,13 +46,6 @@ void NoteDiscarded(Environment& env, const std::string& rule, const ObjectRef& t
 
 class TriggerQueue {
  public:
-  // A generated object whose deletion is put off, because a trigger that is still in the queue may
-  // generate the same object.
-  struct WaitingDeletion {
-    std::string uid;
-    // The deletion waits for each item up to this Item::serial. It is 0 once they have all ended.
-    std::uint64_t last_serial = 0;
-  };
   // The work of one rule for one trigger.
   struct Item {
     std::shared_ptr<const ActiveRule> rule;
@@ -173,7 +76,8 @@ class TriggerQueue {
     // True if the item puts off deleting an object until ActiveRule::heir_search has run the rule
     // for older triggers. One of those triggers (an *heir*) may still need the object.
     bool awaits_heirs = false;
-    // True if the item has nothing to do until one of `deletions` may go on.
+    // True if the item has nothing to do until one of `deletions` may go on, or until one of
+    // `awaited_deletions` has happened.
     bool awaits_jobs = false;
     // Add raises the urgency according to the causes. It falls back to kBacklog when `serial`
     // becomes 0.
@@ -181,11 +85,16 @@ class TriggerQueue {
     // Add numbers the items in the order of their arrival. The number becomes 0 once the item has
     // run, so that deletions no longer wait for it.
     std::uint64_t serial = 0;
+    // Works like `serial`, but stays set until the rule has been evaluated for the trigger, however
+    // many transient errors come first.
+    std::uint64_t unevaluated_serial = 0;
     std::vector<WaitingDeletion> deletions = {};
+    // See RuleOutcome::awaited_deletions.
+    std::set<std::string> awaited_deletions = {};
     // The ID of the rule whose stored request an earlier attempt has chosen to use, or empty.
     std::string predecessor = {};
-    // The ObjectRef::Key of each object that an earlier attempt has failed to take over.
-    std::set<std::string> failed_takeovers = {};
+    // The ObjectRef::Key of each object that an earlier attempt has failed to create or take over.
+    std::set<std::string> unwritten = {};
     Failures failures = {};
     std::string problem = {};
     // The key under which the journal may have this item, or empty if the item was never kept.
@@ -195,6 +104,11 @@ class TriggerQueue {
     std::shared_ptr<bool> is_kept = {};
     // The size of a failed request that is only in memory, because the journal had no room.
     std::size_t unkept_bytes = 0;
+
+    // Returns true if the item waits to delete an object, or for another item to delete one.
+    bool IsWaiting() const {
+      return awaits_heirs || !deletions.empty() || !awaited_deletions.empty();
+    }
   };
 
   // The other parts of the controller that the queue uses. They must outlive it.
@@ -213,6 +127,12 @@ class TriggerQueue {
     const ReservedObjects& reserved;
     // The objects that loaded rules no longer generate, and others may take over. It is never null.
     const std::shared_ptr<const OfferedObjects>& offered;
+    // The inbox is created after the queue.
+    std::optional<RequestInbox>& inbox;
+    // Returns the rules that could take the object over from the rule with this ID.
+    std::function<std::vector<const ActiveRule*>(const std::string&, const Downstream&)> successors;
+    // Names one of those rules that has not decided yet whether it does, or returns "".
+    std::function<std::string(const std::string&, const Downstream&)> undecided;
   };
 
   TriggerQueue(Environment& env, const Parts& parts);
@@ -302,10 +222,40 @@ class TriggerQueue {
   static controllers::Urgency UrgencyOf(const Work& work);
   // Notes that the item has run, so that it loses its urgency and delays no deletion.
   static void EndTurn(Item& item);
-  // Adds the deletions that the run has put off to Item::deletions.
-  void NoteWaitingDeletions(const RuleOutcome& outcome, Item& item);
-  // Resumes each waiting deletion whose earlier jobs have all ended.
+
+  // The next methods make deletions wait for heirs, and are in trigger_queue_waits.cc.
+  //
+  // Returns true if no watch shows the trigger, or it counts as deleted while it terminates.
+  bool IsShownAsDeleted(const std::string& uid) const;
+  // Returns the value for RuleTask::appeared_milliseconds.
+  std::uint64_t AppearanceOf(const std::string& uid) const;
+  UnfinishedWork Unfinished(const std::string& except_uid = {}) const;
+  // Returns the rules whose triggers can save an object of `rule` whose own trigger is gone.
+  std::vector<const ActiveRule*> RulesToAwait(const ActiveRule& rule,
+                                              const Downstream& object) const;
+  // Says which of the rules' triggers are not listed yet, or returns "" if all are.
+  std::string MissingList(const std::vector<const ActiveRule*>& rules) const;
+  // Returns true if nothing can be on its way that would save this object of a deleted trigger.
+  bool NeedsNoWait(const ActiveRule& rule, const std::string& uid, const Downstream& object) const;
+  // Returns the value for Downstream::ended_check in the item's next run.
+  HeirCheck EndedCheckOf(const std::string& uid, const Item& item, const Downstream& object) const;
+  // Records in the item what its run has had to wait for.
+  void NoteWaits(const RuleTask& task, const RuleOutcome& outcome, Item& item);
+  // Returns what the deletion still waits for, as the end of a sentence, or "" if it may go on.
+  std::string ObstacleTo(WaitingDeletion& deletion, const ActiveRule& rule,
+                         const UnfinishedWork& unfinished) const;
+  // Starts the wait of each new deletion whose trigger is gone, and renews `doomed_`.
+  void BeginWaits();
+  // Resumes each item that need no longer wait for the deletion of an object. Returns the UIDs of
+  // those objects.
+  std::set<std::string> ResumeLaterTriggers();
+  // Resumes each deletion whose check for heirs has ended.
   void ResumeDeletions();
+  void Resume(const std::string& uid, Item& item);
+  // Visits the items of loaded rules, with the UID of their trigger.
+  void ForEachActive(const std::function<void(const std::string&, Item&)>& visit);
+  // Makes each waiting deletion wait for the work that is queued now, as after a pause.
+  void RepeatChecks();
 
   static void Merge(std::vector<Item>& items, Item item);
   // Moves the failed items that `which` selects to `work.waiting`. Returns whether there were any.
@@ -355,6 +305,7 @@ class TriggerQueue {
   // How many runs have failed since Tidy, by the ID of the rule.
   std::map<std::string, unsigned> errors_;
   std::uint64_t last_serial_ = 0;
+  std::shared_ptr<const DoomedObjects> doomed_ = std::make_shared<DoomedObjects>();
   std::uint64_t last_failure_ = 0;
   std::int64_t last_order_ = 0;
   std::size_t unkept_bytes_ = 0;

@@ -2,11 +2,20 @@
 // its rule gets to run, the three queue items become one that has the causes of all.
 
 #include <algorithm>
+#include <cstdint>
 #include <utility>
 
 #include "background/triggers/leader/trigger_queue.h"
 
 namespace portcullis::background {
+namespace {
+
+// The serial number 0 stands for none.
+std::uint64_t EarlierSerial(std::uint64_t a, std::uint64_t b) {
+  return a == 0 || b == 0 ? std::max(a, b) : std::min(a, b);
+}
+
+}  // namespace
 
 void TriggerQueue::Merge(std::vector<Item>& items, Item item) {
   const auto same = std::ranges::find_if(items, [&](const Item& other) {
@@ -24,13 +33,17 @@ void TriggerQueue::Merge(std::vector<Item>& items, Item item) {
       second();
     };
   }
-  same->failed_takeovers.merge(item.failed_takeovers);
+  same->unwritten.merge(item.unwritten);
+  same->awaited_deletions.merge(item.awaited_deletions);
   same->urgency = std::min(same->urgency, item.urgency);
-  if (same->serial == 0 || (item.serial != 0 && item.serial < same->serial))
-    same->serial = item.serial;
+  same->serial = EarlierSerial(same->serial, item.serial);
+  same->unevaluated_serial = EarlierSerial(same->unevaluated_serial, item.unevaluated_serial);
   same->awaits_jobs = same->awaits_jobs && item.awaits_jobs;
   for (WaitingDeletion& deletion : item.deletions) {
-    if (std::ranges::count(same->deletions, deletion.uid, &WaitingDeletion::uid) == 0)
+    const auto is_same = [&](const WaitingDeletion& other) {
+      return other.object.uid == deletion.object.uid;
+    };
+    if (std::ranges::none_of(same->deletions, is_same))
       same->deletions.push_back(std::move(deletion));
   }
   // Two items with the same admission request need no further merging. They exist because a crash

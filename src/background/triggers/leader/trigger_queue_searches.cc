@@ -99,9 +99,9 @@ const TriggerQueue::Item* TriggerQueue::SearchedItem(const ActiveRule& rule,
   for (const std::vector<Item>* items : {&work.waiting, &work.running, &work.failed}) {
     for (const Item& item : *items) {
       if (item.rule.get() != &rule) continue;
-      // An item that waits for this search has already been evaluated, and must not wait for
-      // itself.
-      if (item.awaits_heirs) return nullptr;
+      // An item that waits for this search, or for a deletion that may do so, has already been
+      // evaluated, and must not wait for itself.
+      if (item.awaits_heirs || !item.awaited_deletions.empty()) return nullptr;
       if (item.is_searched) searched = &item;
       if (items != &work.failed && !item.request.empty() && item.failures.since) blocking = &item;
     }

@@ -34,6 +34,8 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   if (!prediction.FindsHoldsAgain()) parts_.held.RecallTargets(task);
   task.applied = parts_.store.AppliedObjects();
   if (!active.rule->policy->info->ns.empty()) task.reserved = parts_.reserved;
+  task.doomed = doomed_;
+  task.appeared_milliseconds = AppearanceOf(uid);
   if (!active.rule->synchronizes) return task;
   task.is_searched = item.is_searched;
   if (item.is_searched) task.causes |= kInherits;
@@ -58,15 +60,22 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   for (Downstream& object : task.state.objects) {
     object = parts_.generated.Completed(owner, object);
     object.is_awaited = parts_.generated.IsContestedBy(object.ref, is_waiting);
-    object.is_revocable = object.heir.empty() && IsRevocable(active, uid, object);
+    if (object.heir) parts_.triggers.Find(object.heir->uid, &object.heir->trigger);
+    // The edit may have moved the object into another rule, which has yet to take it over.
+    if (active.IsEditedSince(object) && !parts_.successors(active.id, object).empty()) {
+      if (MayBeOffered(task.state, object)) {
+        object.check_after_trigger = HeirCheck::kOtherRules;
+      } else {
+        object.is_awaited = true;
+      }
+    }
+    object.is_revocable = !object.heir && IsRevocable(active, uid, object);
     const TriggerSearch& search = active.heir_search;
     object.may_have_unknown_heir =
         active.IsNewerThan(object) &&
         (!active.searched_objects.contains(object.uid) ||
          (object.is_revocable ? search.AwaitsOlderTriggers() : search.Delays(object)));
-    const auto deletion = std::ranges::find(item.deletions, object.uid, &WaitingDeletion::uid);
-    const bool has_waited = deletion != item.deletions.end() && deletion->last_serial == 0;
-    object.may_have_queued_heir = queue_.size() != 1 && !object.is_revocable && !has_waited;
+    object.ended_check = EndedCheckOf(uid, item, object);
     if (!active.predecessor || object.confirmed_incarnation == active.incarnation) continue;
     const Remnant remnant = Remnant::Of(object, task.state, *active.predecessor);
     object.is_of_deleted_policy =

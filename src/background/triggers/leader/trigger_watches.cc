@@ -27,9 +27,14 @@ void TriggerWatches::Want(const std::map<std::string, ResourcePtr>& resources) {
     watched.resource = resource;
     if (watched.informer) continue;
     definitions_.LookUp(*resource);
-    const auto store = [&watched](const doc::Value& object, const Trigger* previous) {
+    const auto store = [this, &watched](const doc::Value& object, const Trigger* previous) {
       Trigger out = TriggerOf(*watched.resource, object);
-      if (previous != nullptr && previous->uid == out.uid) out.is_own = previous->is_own;
+      if (previous != nullptr && previous->uid == out.uid) {
+        out.is_own = previous->is_own;
+        out.appeared_milliseconds = previous->appeared_milliseconds;
+      } else if (watched.informer->is_synced()) {
+        out.appeared_milliseconds = uv_now(env_.loop());
+      }
       return out;
     };
     watched.informer.emplace(
@@ -97,6 +102,10 @@ bool TriggerWatches::IsSynced(const std::string& path) const {
 bool TriggerWatches::CannotList(const std::string& path) const {
   return watched_.contains(path) && !IsSynced(path) &&
          !watched_.at(path).informer->problem().empty();
+}
+
+bool TriggerWatches::IsListRefused(const std::string& path) const {
+  return CannotList(path) && IsAnyOf(watched_.at(path).informer->problem_status(), 403, 404);
 }
 
 void TriggerWatches::ForEach(

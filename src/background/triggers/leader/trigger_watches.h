@@ -34,6 +34,9 @@ struct Trigger {
   // as ours if it has the labels of a generated object.
   mutable bool is_own = false;
   bool is_terminating = false;
+  // When the watch first showed the object, by the event loop's clock. It is 0 if the first list of
+  // the resource had the object.
+  std::uint64_t appeared_milliseconds = 0;
 };
 
 Trigger TriggerOf(const ApiResource& resource, const doc::Value& object);
@@ -74,6 +77,8 @@ class TriggerWatches {
   bool IsSynced(const std::string& path) const;
   // Returns whether the first list has failed so far, for example for lack of a permission.
   bool CannotList(const std::string& path) const;
+  // Returns whether that is because the list is forbidden, or the resource is not served.
+  bool IsListRefused(const std::string& path) const;
   // Visits each object of the resource, which must be watched.
   void ForEach(const std::string& path,
                const std::function<void(const ObjectRef&, const Trigger&)>& visit) const;

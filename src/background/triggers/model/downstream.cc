@@ -380,6 +380,23 @@ Value WithGenerateLabels(const Value& object, const policy::PolicyInfo& policy,
   return WithMetadata(object, "labels", labels.Build(arena), arena);
 }
 
+Value HandedOver(const Value& live, const Heir& heir, base::Arena& arena) {
+  doc::MapBuilder labels(LabelsOf(live));
+  const auto set = [&](std::string_view name, std::string_view value) {
+    labels.Set(arena.Join({kGeneratePrefix, name}), doc::MakeString(arena, value));
+  };
+  set("trigger-uid", heir.uid);
+  if (const ObjectRef& trigger = heir.trigger; trigger.resource != nullptr) {
+    set("trigger-group", trigger.resource->group);
+    set("trigger-version", trigger.resource->version);
+    set("trigger-kind", trigger.resource->kind);
+    set("trigger-namespace", trigger.ns);
+    if (!GenerateLabel(live, "trigger-name").empty())
+      set("trigger-name", schema::IsLabelValue(trigger.name) ? trigger.name : "");
+  }
+  return WithMetadata(live, "labels", labels.Build(arena), arena);
+}
+
 Value Relabelled(const Value& live, const Value& wanted, base::Arena& arena) {
   doc::MapBuilder labels;
   for (const auto& [key, value] : LabelsOf(live).as_map()) {

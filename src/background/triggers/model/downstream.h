@@ -70,6 +70,28 @@ struct GracePeriod {
   bool is_over = false;
 };
 
+// Another trigger for which a rule generates the same object. The object passes to this *heir*
+// instead of being deleted.
+struct Heir {
+  std::string uid;
+  // It has no resource if no watch shows the heir.
+  ObjectRef trigger = {};
+  // True if the object cannot pass to the heir yet. Its update is *held* (waits for the user's
+  // approval), and that fact is stored per trigger, so it must first be stored for the heir too.
+  bool lacks_hold = false;
+};
+
+// How thoroughly the leader has looked for heirs to an object. Each check includes those before it.
+enum class HeirCheck : std::uint8_t {
+  kNone,
+  // The triggers that were queued for the object's rule have had their first attempts.
+  kJobs,
+  // The rule has been evaluated for every trigger that was there when the object's own one went.
+  kEarlierTriggers,
+  // The other rules have declined to take the object over.
+  kOtherRules,
+};
+
 // What the leader remembers about one generated object.
 struct Downstream {
   ObjectRef ref;
@@ -100,18 +122,14 @@ struct Downstream {
   // of waiting. Otherwise it is nullopt.
   std::optional<unsigned> minutes_expected = {};
   std::optional<GracePeriod> grace = {};
-  // The UID of another trigger for which the rule generates the same object, or empty. The object
-  // passes to this *heir* instead of being deleted.
-  std::string heir = {};
+  std::optional<Heir> heir = {};
   // Deleting the object would be a *revocation*: it ends access, so it waits for no backlog.
   bool is_revocable = false;
   // A trigger that is older than the rule may be an heir, but has not been evaluated yet.
   bool may_have_unknown_heir = false;
-  // The queue may still have another trigger that generates the object, so its deletion must wait.
-  bool may_have_queued_heir = false;
-  // True if the object cannot pass to `heir` yet. Its update is *held* (waits for the user's
-  // approval), and that fact is stored per trigger, so it must first be stored for the heir too.
-  bool heir_lacks_hold = false;
+  HeirCheck ended_check = HeirCheck::kOtherRules;
+  // The check that must end before the object is deleted with its trigger, unless it grants access.
+  HeirCheck check_after_trigger = HeirCheck::kEarlierTriggers;
   // The watch shows that somebody has edited the object or applied a manifest over it, as defined
   // by IsAppliedByOthers.
   bool is_applied = false;
@@ -137,13 +155,8 @@ struct Downstream {
   bool is_dropped = false;
   // The object would have been deleted, but is irreplaceable (irreplaceable.h).
   bool is_kept = false;
-  // Another trigger is waiting for the object's name.
+  // Another trigger is waiting for the object's name, or may want it but cannot be asked.
   bool is_awaited = false;
-  // This leader has seen the object pass from one trigger to another. The former one may
-  // still want it, but becomes its `heir` only once the rule has run for that trigger again.
-  bool was_shared = false;
-  // The watch still shows the object under the trigger from which this one has taken it.
-  bool has_unwatched_takeover = false;
 };
 
 inline constexpr std::string_view kUnclaimedMessage =
@@ -191,6 +204,9 @@ doc::Value WithGenerateLabels(const doc::Value& object, const policy::PolicyInfo
 
 // Returns `live` with the generate.kyverno.io labels of `wanted` in place of its own.
 doc::Value Relabelled(const doc::Value& live, const doc::Value& wanted, base::Arena& arena);
+
+// Returns `live` with labels that name `heir` as its trigger.
+doc::Value HandedOver(const doc::Value& live, const Heir& heir, base::Arena& arena);
 
 // Returns whether one of the object's ownerReferences has `controller: true`.
 bool HasController(const doc::Value& object);

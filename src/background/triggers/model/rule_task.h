@@ -98,6 +98,18 @@ using OfferedObjects = std::map<std::string, std::set<std::string>>;
 // may take over yet. A null pointer stands for all of its objects.
 using ReservedObjects = std::map<std::string, std::shared_ptr<const std::set<std::string>>>;
 
+// Maps the UID of each object that waits to be deleted with its trigger to the time when that wait
+// began, by the event loop's clock.
+using DoomedObjects = std::map<std::string, std::uint64_t>;
+
+// Returns true if the object with this UID was already waiting to be deleted when a trigger
+// appeared.
+inline bool IsDoomedSince(const DoomedObjects& doomed, const std::string& uid,
+                          std::uint64_t appeared_milliseconds) {
+  const auto found = doomed.find(uid);
+  return found != doomed.end() && found->second < appeared_milliseconds;
+}
+
 // A rule that has given up objects of a trigger. Another rule, the *successor*, may take them over.
 struct Predecessor {
   // The predecessor's ID.
@@ -178,6 +190,11 @@ struct RuleTask {
   // The removed rules whose objects this rule may take over.
   std::shared_ptr<const RemovedRuleSet> removed_rules = {};
   std::shared_ptr<const OfferedObjects> offered = {};
+  // The run leaves these objects alone if its trigger has appeared after their wait began. It may
+  // be null.
+  std::shared_ptr<const DoomedObjects> doomed = {};
+  // When the trigger appeared, by the event loop's clock. It is 0 if that is unknown or long ago.
+  std::uint64_t appeared_milliseconds = 0;
   // The IDs of the rules whose objects this run must not take over, even if those rules are
   // removed.
   std::set<std::string> barred_rules = {};
@@ -275,9 +292,11 @@ struct RuleOutcome {
   bool awaits_heirs = false;
   // True if such a deletion is a revocation (see Downstream::is_revocable).
   bool revocation_awaits_heirs = false;
-  // The UIDs of the objects whose deletion waits until the jobs of other triggers have ended.
-  std::vector<std::string> waiting_deletions;
-  // True if `waiting_deletions` is the only reason why the run has ended with a transient error.
+  // Maps the UID of each object whose deletion is put off to the check that must end first.
+  std::map<std::string, HeirCheck> waiting_deletions;
+  // The UIDs of the objects that must be deleted before this trigger gets new ones of those names.
+  std::set<std::string> awaited_deletions;
+  // True if those two are the only reasons why the run has ended with a transient error.
   bool only_deletions_wait = false;
   // The ID of the rule that the run has chosen among RuleTask::predecessors.
   std::string predecessor;
@@ -286,8 +305,11 @@ struct RuleOutcome {
   bool has_tried_creation = false;
   // True if the run has failed, but its retries get the cause kValuesReplaced.
   bool has_replaced_values = false;
-  // The ObjectRef::Key of each object that the rule generates, but has failed to take over.
-  std::set<std::string> failed_takeovers;
+  // The ObjectRef::Key of each object that the rule generates, but has failed to create, read or
+  // take over. It is nullopt if the run has not found out what the rule generates.
+  std::optional<std::set<std::string>> unwritten;
+  // The objects that the run has tried to take from another trigger or rule, with that owner.
+  std::vector<std::pair<Downstream, Owner>> taken;
   // The ObjectRef::Key of each object in RuleTask::without_request that the rule seems to generate.
   // It is nullopt if the run has not checked that.
   std::optional<std::set<std::string>> likely_objects;

@@ -153,6 +153,13 @@ struct TriggerState {
   }
 };
 
+// Returns true if nothing forbids other rules to take the object over once its rule gives it up: no
+// user has changed it, no update of it is held, and no PolicyException covers its trigger.
+inline bool MayBeOffered(const TriggerState& state, const Downstream& object) {
+  return !object.is_applied && !state.marks.applied.contains(object.uid) &&
+         !state.marks.held_updates.contains(object.uid) && state.exception.empty();
+}
+
 // All TriggerState records, by Owner, which is a rule's ID and a trigger's UID. Use it only on the
 // thread of the event loop. A job gets a copy of its record.
 class TriggerStates {

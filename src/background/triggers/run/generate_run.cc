@@ -62,8 +62,9 @@ base::Result<void> GenerateRun::OnEvaluated() {
   const bool has_failed = out_.error.has_value();
   if (rule_.is_volatile) DecideAboutValues();
   WriteProduced();
+  if (!has_failed || !unwritten_.empty()) out_.unwritten = unwritten_;
   if (rule_.is_volatile && !keeps_values_ && !has_kept_password_ && out_.has_written &&
-      !out_.error && refusals_.empty())
+      !out_.error && refusals_.empty() && out_.awaited_deletions.empty())
     out_.drawn_version = CreationOf(TriggerObject()).version;
   Situation situation = Described(task_.settled_causes);
   situation.result = ResultOfRun(has_failed);
@@ -78,6 +79,10 @@ base::Result<void> GenerateRun::OnEvaluated() {
   if (!out_.matched && !out_.findings.empty() && rule_.has_unsteady_conditions)
     may_miss_trigger_ = true;
   PC_TRY(SettleUnwanted(situation));
+  if (!out_.awaited_deletions.empty()) {
+    out_.only_deletions_wait = !(out_.error && IsTransient(*out_.error));
+    return Transient("an earlier trigger's object of the same name is about to be deleted");
+  }
   out_.only_refusals_remain = rule_.synchronizes && !has_failed && !draws_values_ &&
                               !awaits_replacement_ && situation.result != Result::kUnknown;
   out_.has_decided_all = situation.result != Result::kUnknown && !out_.error;
@@ -104,8 +109,9 @@ bool GenerateRun::HasBorrowedRequest() const {
   return task_.is_request_inherited && DependsOnRequest(rule_) && !downstreams().empty();
 }
 
-bool GenerateRun::MayInherit(const Value& live) const {
-  return CreationOf(live).seconds <= task_.rule_written;
+bool GenerateRun::MayInherit(const ObjectRef& ref, const Value& live) const {
+  return CreationOf(live).seconds <= task_.rule_written ||
+         task_.state.contested.contains(ref.Key());
 }
 
 RunEvidence GenerateRun::Evidence() const {
@@ -128,27 +134,38 @@ NameOwnership GenerateRun::Names() const {
 }
 
 base::Result<void> GenerateRun::Write(const policy::ProducedObject& produced) {
-  Value wanted = produced.object;
+  const Value& object = produced.object;
   PC_ASSIGN(const ResourcePtr resource,
-            writer_.client.ResourceOf(wanted.StringAt("apiVersion"), wanted.StringAt("kind")));
-  const ObjectRef ref = ObjectRef::Of(resource, wanted);
+            writer_.client.ResourceOf(object.StringAt("apiVersion"), object.StringAt("kind")));
+  const ObjectRef ref = ObjectRef::Of(resource, object);
   if (!ref.is_valid())
     return base::Error(
         base::ErrorCode::kInvalid,
         "cannot generate " + ref.Describe() + ": the name or namespace is missing or invalid");
   if (!wanted_.insert(ref.Key()).second) return {};
+  const std::size_t refused_before = refusals_.size();
+  base::Result<void> written = WriteWanted(produced, ref);
+  if (!written.ok() || refusals_.size() != refused_before) unwritten_.insert(ref.Key());
+  return written;
+}
+
+base::Result<void> GenerateRun::WriteWanted(const policy::ProducedObject& produced,
+                                            const ObjectRef& ref) {
+  Value wanted = produced.object;
   const Value source = SourceOf(*view_.catalog, rule_, lookups_, ref, wanted);
   if (rule_.is_cel())
     wanted = WithGenerateLabels(wanted, *rule_.policy->info, TriggerObject(), source, arena_);
-  wanted = Storable(*resource, wanted, arena_);
+  wanted = Storable(*ref.resource, wanted, arena_);
   if (!source.is_null()) wanted = WithoutTracking(wanted, source, arena_);
   PC_ASSIGN(const Value live, writer_.client.Get(ref.Path(), arena_));
   for (const Downstream& known : downstreams()) {
     if (known.ref.Key() == ref.Key() && known.uid != MetadataField(live, "uid"))
       out_.vanished.insert(known.uid);
   }
-  if (live.is_null()) {
-    NoteIfRefused(Create(ref, wanted, source));
+  if (live.is_null()) return UnlessRefusal(Create(ref, wanted, source));
+  if (const std::string uid(MetadataField(live, "uid"));
+      task_.doomed != nullptr && IsDoomedSince(*task_.doomed, uid, task_.appeared_milliseconds)) {
+    out_.awaited_deletions.insert(uid);
     return {};
   }
   if (HasBorrowedRequest() && Known(live) != nullptr) return {};
@@ -186,19 +203,18 @@ base::Result<void> GenerateRun::Write(const policy::ProducedObject& produced) {
   prediction_.DescribeWanted(Evidence(), Known(live), situation);
   situation.is_unknown_to_kyverno = IsUnknownToKyverno(live);
   PC_TRY(LetAccessFollow(ref, live, source, situation, wanted));
-  const base::Result<void> settled = SettleWanted(situation, ref, live, wanted, source);
-  if (!settled.ok() && !is_own) out_.failed_takeovers.insert(ref.Key());
-  NoteIfRefused(settled);
-  return {};
+  return UnlessRefusal(SettleWanted(situation, ref, live, wanted, source));
 }
 
-void GenerateRun::NoteIfRefused(const base::Result<void>& written) {
-  if (written.ok()) return;
+base::Result<void> GenerateRun::UnlessRefusal(const base::Result<void>& written) {
+  if (written.ok()) return {};
   // In two cases a failed write fails the whole run. If the rule has only one object, the old one
   // must stay until its replacement exists. And a recorded request must stay in the queue until all
   // its random values are written.
   const bool is_needed = rule_.has_one_target || (draws_values_ && !task_.request.empty());
-  is_needed ? NoteFailure(written.error()) : refusals_.push_back(written.error());
+  if (is_needed) return written.error();
+  refusals_.push_back(written.error());
+  return {};
 }
 
 bool GenerateRun::LeaveToUser(const ObjectRef& ref, const Value& live, const Value& source) {
@@ -314,6 +330,12 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
     if (*deleted) return Store(ref, wanted, source, /*has_existed=*/true);
     wanted = doc::WithEntry(arena_, wanted, "roleRef", MapAt(live, "roleRef"));
   }
+  // The former trigger may still want the object. That is noted before the write, whose response
+  // may be lost.
+  if (const Owner former = OwnerOf(live);
+      !former.rule.empty() && former != owner_ &&
+      IsAnyOf(decision.action, Action::kRelabel, Action::kOverwrite))
+    out_.taken.emplace_back(object, former);
   Synchronized result{false, live};
   switch (decision.action) {
     case Action::kRelabel: {
@@ -364,7 +386,7 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
     }
     case Action::kYield:
     case Action::kRefuse:
-      if (only_adopts_ && (decision.action == Action::kRefuse || !MayInherit(live))) return {};
+      if (only_adopts_ && (decision.action == Action::kRefuse || !MayInherit(ref, live))) return {};
       out_.contested.push_back(ref);
       return decision.action == Action::kRefuse ? NameIsTaken(ref, rule_, owner_.trigger_uid)
                                                 : base::Result<void>();

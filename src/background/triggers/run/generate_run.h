@@ -57,9 +57,10 @@ class GenerateRun final : public RuleEvaluation {
   // Returns whether this run does so while the rule also has objects of its own for the trigger.
   // The borrowed request says nothing about those, so the run leaves them alone.
   bool HasBorrowedRequest() const;
-  // Returns whether `live` already existed when the policy was last written. If the rule has never
-  // applied to this trigger, the trigger may inherit only such an object from its present owner.
-  bool MayInherit(const Value& live) const;
+  // If the rule is not known to have applied to this trigger, the trigger may inherit `live` from
+  // its present owner only in two cases: the object already existed when the policy was last
+  // written, or the trigger is its heir already.
+  bool MayInherit(const ObjectRef& ref, const Value& live) const;
   // Returns the facts from which to predict whether Kyverno would have run the rule too.
   RunEvidence Evidence() const;
   // Another rule has generated `live`, but was removed or no longer generates it. Returns whether
@@ -70,9 +71,10 @@ class GenerateRun final : public RuleEvaluation {
   // Returns the helper that finds out whom an existing object belongs to.
   NameOwnership Names() const;
   base::Result<void> Write(const policy::ProducedObject& produced) override;
-  // Records a failed write: in `refusals_` if unwanted objects may still be deleted, and otherwise
-  // as the error of the run.
-  void NoteIfRefused(const base::Result<void>& written);
+  base::Result<void> WriteWanted(const policy::ProducedObject& produced, const ObjectRef& ref);
+  // Adds a failed write to `refusals_` if unwanted objects may still be deleted. Otherwise it
+  // returns the error, which fails the run.
+  base::Result<void> UnlessRefusal(const base::Result<void>& written);
   // Returns true, and notes the fact, if a user has made the object theirs by applying a manifest.
   bool LeaveToUser(const ObjectRef& ref, const Value& live, const Value& source = {});
   // Calls Store for a missing object, unless this run must not create it.
@@ -202,6 +204,8 @@ class GenerateRun final : public RuleEvaluation {
   RuleLookups lookups_;
   // The ObjectRef::Key of each wanted object.
   std::set<std::string> wanted_;
+  // Those of them that the run has failed to read or write.
+  std::set<std::string> unwritten_;
   // The writes that have failed. Unlike a failed read, they leave `wanted_` complete.
   std::vector<base::Error> refusals_;
   // An unwanted object stays, because the write of its replacement has failed.

@@ -82,7 +82,7 @@ Situation::Owner GenerateRun::OwnershipOfUnwanted(const Downstream& known,
     return Ownership::kForeign;
   if (!known.is_confirmed && !CountsAsOriginal(*known.ref.resource, live)) return Ownership::kCopy;
   if (needs_pairing_ && !known.is_paired) return Ownership::kUnpaired;
-  return known.heir.empty() ? Ownership::kOwn : Ownership::kShared;
+  return known.heir ? Ownership::kShared : Ownership::kOwn;
 }
 
 base::Result<Situation::Source> GenerateRun::SourceOfUnwanted(const ObjectRef& ref,
@@ -344,12 +344,18 @@ base::Result<void> GenerateRun::CarryOut(const Decision& decision, const Downstr
     return {};
   }
   const bool is_kept = decision.action == Action::kDelete && MustKeep(known, live);
+  // Access must end promptly, so its deletion waits only for the rule's queued jobs.
+  const bool goes_with_trigger = out_.takes_trigger_for_deleted &&
+                                 decision.action == Action::kDelete && !is_clone &&
+                                 !GrantsAccess(known.ref, live);
+  const HeirCheck needs = goes_with_trigger ? known.check_after_trigger : HeirCheck::kJobs;
   // The deletion waits until older triggers have been checked, with two exceptions. Without its
   // source, no trigger generates a clone. And a kept object can find its new trigger in a later
   // run, whose retry draws no random names.
   if (known.may_have_unknown_heir && decision.action == Action::kDelete &&
       decision.reason != Reason::kSourceMissing && !(is_kept && draws_values_)) {
     out_.awaits_heirs = true;
+    if (goes_with_trigger && !is_kept) out_.waiting_deletions[known.uid] = needs;
     if (known.is_revocable) out_.revocation_awaits_heirs = true;
     return Transient("older triggers may need " + known.ref.Describe());
   }
@@ -361,11 +367,9 @@ base::Result<void> GenerateRun::CarryOut(const Decision& decision, const Downstr
     if (decision.reason != Reason::kSourceMissing) out_.dropped.insert(known.uid);
     return {};
   }
-  // The former trigger may still want the object, and is queued only when the watch shows the move.
-  if (known.has_unwatched_takeover && decision.action == Action::kDelete)
-    return Transient("the watch has not reported the takeover of " + known.ref.Describe());
-  if (known.may_have_queued_heir) {
-    out_.waiting_deletions.push_back(known.uid);
+  if (known.ended_check < needs) {
+    out_.waiting_deletions[known.uid] = needs;
+    if (needs == HeirCheck::kOtherRules) out_.dropped.insert(known.uid);
     return Transient("other triggers may need " + known.ref.Describe());
   }
   if (out_.must_recreate) PC_TRY(AwaitMarks(task_.state.marks.must_recreate));
@@ -379,15 +383,13 @@ base::Result<void> GenerateRun::CarryOut(const Decision& decision, const Downstr
   if (decision.action == Action::kDelete) {
     PC_TRY(DeleteDownstream(writer_, known.ref, live, decision.reason));
   } else {
-    if (known.heir_lacks_hold) {
-      out_.passing_holds[known.uid] = known.heir;
+    if (known.heir->lacks_hold) {
+      out_.passing_holds[known.uid] = known.heir->uid;
       PC_TRY(AwaitMarks(/*are_known=*/false));
     }
-    const Value labels = doc::WithEntry(arena_, LabelsOf(live), "generate.kyverno.io/trigger-uid",
-                                        Value::String(known.heir));
-    PC_TRY(writer_.Update(
-        known.ref, live, ForAnotherTrigger(known.ref, WithMetadata(live, "labels", labels, arena_)),
-        {.reason = "it passes to another trigger that generates it"}, arena_));
+    PC_TRY(writer_.Update(known.ref, live,
+                          ForAnotherTrigger(known.ref, HandedOver(live, *known.heir, arena_)),
+                          {.reason = "it passes to another trigger that generates it"}, arena_));
   }
   out_.has_written = true;
   return {};

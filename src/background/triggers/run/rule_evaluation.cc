@@ -194,7 +194,8 @@ base::Result<void> RuleEvaluation::ChoosePredecessor(const Value& object) {
   for (const Predecessor& one : task_.predecessors) {
     PC_ASSIGN(const std::set<std::string> wanted, WantedObjectsOf(one, object));
     if (wanted.empty()) continue;
-    out_.failed_takeovers.insert(wanted.begin(), wanted.end());
+    if (!out_.unwritten) out_.unwritten.emplace();
+    out_.unwritten->insert(wanted.begin(), wanted.end());
     if (chosen != nullptr && !RequestsAgree(rule_, chosen->request, one.request)) {
       conflicting = &one;
     } else {

@@ -1,0 +1,231 @@
+// Situations in which workloads share a claim and a password, and the one in their labels goes.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "change_history.h"
+#include "example.h"
+#include "model.h"
+#include "share_history.h"
+#include "team_cluster.h"
+
+namespace portcullis::simulation {
+namespace {
+
+constexpr const char* kSharedClaim = "persistentvolumeclaims/team-0/files-red";
+constexpr const char* kSharedPassword = "secrets/team-0/password-red";
+constexpr std::uint64_t kPromptMilliseconds = 1000;
+
+class SharedData : public Cluster {
+ public:
+  explicit SharedData(const ShareHistory& history, std::uint64_t seed = 1)
+      : Cluster(seed, history.settings, QuietLog()), history_(history), actor_(*this, history_) {}
+
+  // Creates a workload with the label `red`, and returns its key after `wait` milliseconds.
+  std::string Add(std::uint64_t wait = kPromptMilliseconds, bool is_second_kind = false) {
+    const std::string key = actor_.Create("red", is_second_kind);
+    RunFor(wait);
+    return key;
+  }
+  void Remove(const std::string& key, std::uint64_t wait = kUntilListed) {
+    Delete(key);
+    RunFor(wait);
+  }
+  void Play(const ShareStep& step) { actor_.Play(step); }
+  // The next leader cannot list StatefulSets for that long. It leads once this returns.
+  void RestartBusy(std::uint64_t milliseconds) {
+    ThrottleLists("statefulsets", milliseconds);
+    StopReplicas();
+    StartReplicas();
+    RunFor(2 * kPromptMilliseconds);
+  }
+  // Returns the UIDs of those of the claim and the password that exist.
+  Names Uids() {
+    Names out{UidOf(server().Find(kSharedClaim)), UidOf(server().Find(kSharedPassword))};
+    out.erase("");
+    return out;
+  }
+  bool HasReplaced(const Names& before) {
+    Names all = Uids();
+    all.insert(before.begin(), before.end());
+    return before.size() == 2 && all.size() == 4;
+  }
+
+ private:
+  const ShareHistory history_;
+  ShareActor actor_;
+};
+
+void AReplacementKeepsTheData() {
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    SharedData c({.is_cel = seed % 2 == 0, .reads_requester = true}, seed);
+    const std::string old = c.Add();
+    const Names before = c.Uids();
+    const std::string next = c.Add(0);
+    c.Remove(old);
+    Expect(before.size() == 2 && c.Uids() == before);
+    c.Remove(next, kPromptMilliseconds);
+    Expect(c.Uids().empty());
+  }
+}
+
+void ADeletionWaitsUntilAllKindsAreListed() {
+  for (const Workloads workloads : {Workloads::kBothInOnePolicy, Workloads::kBothInTwoPolicies}) {
+    SharedData c({.workloads = workloads});
+    const std::string tool = c.Add();
+    c.Add(kUntilListed, /*is_second_kind=*/true);
+    c.Patch(tool, R"({"metadata":{"labels":{"owns":"yes"}}})");
+    c.RunFor(kUntilListed);
+    const Names before = c.Uids();
+    c.RestartBusy(2 * kResyncPeriod);
+    c.Remove(tool);
+    Expect(ListedNames(c, BacklogState::kPending).size() == 1);
+    c.RunFor(3 * kResyncPeriod);
+    Expect(before.size() == 2 && c.Uids() == before);
+    Expect(ListedNames(c, BacklogState::kPending).empty());
+    Expect(
+        LabelsOf(c.server().Find(kSharedPassword)).StringAt("generate.kyverno.io/trigger-kind") ==
+        "StatefulSet");
+  }
+}
+
+void AWorkloadThatAppearsDuringTheWaitGetsNewData() {
+  for (const bool is_cel : {false, true}) {
+    for (const bool reads_requester : {false, true}) {
+      SharedData c({.is_cel = is_cel,
+                    .reads_requester = reads_requester,
+                    .workloads = Workloads::kBothInOnePolicy});
+      const std::string old = c.Add(kUntilListed);
+      const Names before = c.Uids();
+      c.RestartBusy(kGracePeriod);
+      c.Remove(old, kPromptMilliseconds);
+      c.Add();
+      Expect(c.Uids() == before);
+      c.RunFor(kResyncPeriod);
+      Expect(c.HasReplaced(before));
+    }
+  }
+}
+
+// Its Pods have found the claim under its name, and may have stored their data there.
+void AWorkloadThatHasWaitedForAMinuteKeepsTheData() {
+  SharedData c({.workloads = Workloads::kBothInOnePolicy});
+  const std::string old = c.Add(kUntilListed);
+  const Names before = c.Uids();
+  c.RestartBusy(4 * kResyncPeriod);
+  c.Remove(old, kPromptMilliseconds);
+  c.Add(6 * kResyncPeriod);
+  Expect(before.size() == 2 && c.Uids() == before);
+}
+
+void AVisitorGivesTheDataBackWhileItsWatchIsSilent() {
+  SharedData c({});
+  c.Play({.action = ShareAction::kCreate, .data = "blue"});
+  c.StallGeneratedWatches(kGracePeriod);
+  c.Add();
+  const Names before = c.Uids();
+  c.Remove(c.Add(), 2 * kGracePeriod);
+  Expect(before.size() == 2 && c.Uids() == before);
+}
+
+void AWorkloadWithoutARequestInheritsOnlyIrreplaceableData() {
+  SharedData c({.is_cel = true, .reads_requester = true, .follows_kyverno = true});
+  const Names before = c.Uids();
+  const std::string visitor = c.Add(2 * kResyncPeriod);
+  Expect(TriggerUidOf(c.server().Find(kSharedClaim)) == UidOf(c.server().Find(visitor)));
+  c.Remove(visitor);
+  Expect(before.size() == 2 && c.Uids() == before);
+  Expect(c.server().Find("configmaps/team-0/notes-red").is_null());
+  c.Remove("deployments/team-0/old");
+  Expect(c.Uids().empty());
+}
+
+void DataThatMovesToAnotherPolicySurvivesItsOwner() {
+  for (const bool reads_requester : {false, true}) {
+    for (const std::uint64_t wait : {0U, 100U, 300U, 1000U}) {
+      SharedData c({.is_cel = true, .reads_requester = reads_requester});
+      c.Add();
+      const std::string owner = c.Add();
+      const Names before = c.Uids();
+      c.Play({.action = ShareAction::kSplitPolicy, .wait = wait});
+      c.Remove(owner, kResyncPeriod);
+      Expect(before.size() == 2 && c.Uids() == before);
+    }
+  }
+}
+
+void UnsharedDataGoesInTheMiddleOfASplit() {
+  SharedData c({.is_cel = true});
+  const std::string owner = c.Add();
+  c.Play({.action = ShareAction::kSplitPolicy, .wait = 0});
+  c.Remove(owner, 3 * kPromptMilliseconds);
+  Expect(c.Uids().empty());
+}
+
+void DataWaitsForAnHeirThatCannotTakeItOver() {
+  SharedData c({});
+  const std::string old = c.Add();
+  const Names before = c.Uids();
+  c.Refuse([](const match::AdmissionRequest& request) {
+    return request.operation == match::Operation::kUpdate;
+  });
+  const std::string next = c.Add();
+  c.Remove(old, 3 * kResyncPeriod);
+  Expect(before.size() == 2 && c.Uids() == before);
+  c.Refuse({});
+  c.Remove(next);
+  Expect(c.Uids().empty());
+}
+
+// A rejected request stays in the journal for 40 seconds.
+void ARejectedRequestDelaysNoDeletion() {
+  SharedData c({.reads_requester = true});
+  const std::string old = c.Add();
+  c.Create(R"({"kind":"Deployment","metadata":{"namespace":"team-0","name":"rejected",
+      "labels":{"data":"red"}}})",
+           kRejectedUser);
+  c.RunFor(kGracePeriod);
+  c.Remove(old, kPromptMilliseconds);
+  Expect(c.Uids().empty());
+}
+
+void AHangingWebhookDelaysNoOtherRule() {
+  TeamCluster c(1);
+  c.Apply({.name = "access", .parts = {"access", "files"}});
+  c.Create(R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy","metadata":{"name":"slow"},
+      "spec":{"rules":[{"name":"r","match":{"any":[{"resources":{"kinds":["Job"]}}]},
+      "generate":{"apiVersion":"v1","kind":"ConfigMap","name":"slow","namespace":"team-0",
+      "synchronize":true,"data":{"data":{"v":"1"}}}}]}})");
+  c.RunFor(kUntilListed);
+  c.Deploy("ann");
+  const auto has = [&c](const char* key) { return !c.server().Find(key).is_null(); };
+  Expect(has("rolebindings/team-0/access") && has("persistentvolumeclaims/team-0/files-ann"));
+  c.DelayWrites([](const Value& object) -> std::uint64_t {
+    return object.StringAt("kind") == "ConfigMap" ? 30'000 : 0;
+  });
+  c.Create(R"({"kind":"Job","metadata":{"namespace":"team-0","name":"job"}})");
+  c.RunFor(kPromptMilliseconds);
+  c.Delete("deployments/team-0/ann");
+  c.RunFor(kPromptMilliseconds);
+  Expect(!has("rolebindings/team-0/access") && !has("persistentvolumeclaims/team-0/files-ann"));
+  c.RunFor(2 * kResyncPeriod);
+}
+
+}  // namespace
+
+void RunShareExamples() {
+  AReplacementKeepsTheData();
+  ADeletionWaitsUntilAllKindsAreListed();
+  AWorkloadThatAppearsDuringTheWaitGetsNewData();
+  AWorkloadThatHasWaitedForAMinuteKeepsTheData();
+  AVisitorGivesTheDataBackWhileItsWatchIsSilent();
+  AWorkloadWithoutARequestInheritsOnlyIrreplaceableData();
+  DataThatMovesToAnotherPolicySurvivesItsOwner();
+  UnsharedDataGoesInTheMiddleOfASplit();
+  DataWaitsForAnHeirThatCannotTakeItOver();
+  ARejectedRequestDelaysNoDeletion();
+  AHangingWebhookDelaysNoOtherRule();
+}
+
+}  // namespace portcullis::simulation
