@@ -73,6 +73,8 @@ class ChangeJudge {
     bool has_owner = false;                     // a rule has run for the request that created it
     std::uint64_t created = 0;
     std::uint64_t deleted = 0;
+    std::int64_t created_version = 0;
+    std::int64_t deleted_version = 0;
   };
   struct Generated {
     std::uint64_t created = 0;
@@ -87,6 +89,7 @@ class ChangeJudge {
     if (write.resource->plural.ends_with("policies") && write.subresource.empty()) {
       const std::string name(MetadataField(write.object(), "name"));
       policy_writes_.insert(write.time);
+      policy_versions_[name] = write.version;
       deleted_policies_.erase(name);
       if (write.after.is_null()) deleted_policies_.insert(name);
       if (write.resource->plural == "clusterpolicies") classic_policies_.insert(name);
@@ -115,11 +118,13 @@ class ChangeJudge {
     app.ns = MetadataField(write.object(), "namespace");
     app.name = MetadataField(write.object(), "name");
     if (write.before.is_null()) app.created = write.time;
+    if (write.before.is_null()) app.created_version = write.version;
     for (const std::string_view part : kParts) {
       const ChangeActor::Period change = actor_.LastChangeOf(part);
       if (app.created >= change.from && app.created < change.to) app.changing_parts.insert(part);
     }
     if (write.after.is_null()) app.deleted = write.time;
+    if (write.after.is_null()) app.deleted_version = write.version;
     if (!write.after.is_null() && write.subresource.empty())
       app.writers.push_back(write.request.user);
   }
@@ -141,21 +146,28 @@ class ChangeJudge {
     if (trigger.deleted == 0)
       return verdict.Break(12, write.Key() + " is deleted, although its trigger still wants it");
     const ChangeActor::Period change = actor_.LastChangeOf(RuleOf(object));
-    const bool is_wanted =
-        IsShared(object) && std::ranges::any_of(apps_, [&](const auto& item) {
-          const App& other = item.second;
-          return other.ns == trigger.ns && other.deleted == 0 &&
-                 !verdict.Excuse("the watch has not shown a new trigger",
-                                 excuses_.MayBeUnwatched(other.created, write.time)) &&
-                 !(other.created < objects_.at(UidOf(object)).created &&
-                   MayLack(other, RuleOf(object)));
-        });
+    constexpr std::uint64_t kMinute = 60'000;
+    const bool is_wanted = IsShared(object) && std::ranges::any_of(apps_, [&](const auto& item) {
+                             const App& other = item.second;
+                             return other.ns == trigger.ns && other.deleted == 0 &&
+                                    (other.created_version < trigger.deleted_version ||
+                                     other.created + kMinute <= write.time) &&
+                                    !(other.created < objects_.at(UidOf(object)).created &&
+                                      MayLack(other, RuleOf(object)));
+                           });
     if (!is_wanted) return;
     lost_.emplace(trigger.ns, RuleOf(object));
     const bool awaits_takeover = PolicyOf(object) != actor_.PolicyFor(RuleOf(object)).name &&
                                  !deleted_policies_.contains(PolicyOf(object));
-    if (!verdict.Allow("deleted at once: its trigger went in the middle of a split",
-                       awaits_takeover && trigger.deleted <= change.to))
+    const bool is_in_split = awaits_takeover && trigger.deleted <= change.to;
+    const std::string& successor = actor_.PolicyFor(RuleOf(object)).name;
+    const bool was_removed_first =
+        !policy_versions_.contains(successor) ||
+        policy_versions_.at(successor) > policy_versions_.at(PolicyOf(object));
+    if (!verdict.Allow("deleted at once: a binding's trigger went in the middle of a split",
+                       is_in_split && object.StringAt("kind") == "RoleBinding") &&
+        !verdict.Allow("deleted at once: it left its policy before the new one was applied",
+                       is_in_split && was_removed_first))
       verdict.Break(12, write.Key() + " is deleted, although another trigger still wants it");
   }
 
@@ -230,7 +242,8 @@ class ChangeJudge {
   std::map<std::string, App> apps_;           // by UID
   std::map<std::string, Generated> objects_;  // by UID
   std::set<std::string> deleted_policies_;
-  std::set<std::uint64_t> policy_writes_;  // their times
+  std::map<std::string, std::int64_t> policy_versions_;  // of their last writes, by name
+  std::set<std::uint64_t> policy_writes_;                // their times
   // The namespace and name of each shared object that was deleted in the middle of a split.
   std::set<std::pair<std::string, std::string>> lost_;
   std::set<std::string> classic_policies_;
