@@ -467,9 +467,25 @@ void ACrashDoesNotBringBackAnEarlierUser(std::uint64_t seed) {
   Expect(users == Names{"bob"});
 }
 
+// Another webhook delays the old rule's last write until the new rule has taken the others over.
+void ARenamedRuleTakesOverALateObject() {
+  TeamCluster c(1);
+  const TeamCluster::Policy old{.name = "old", .parts = {"owner"}, .is_cel = true};
+  c.Apply(old);
+  c.DelayWrites([](const Value& object) -> std::uint64_t {
+    return PolicyOf(object) == "old" ? kGracePeriod / 2 : 0;
+  });
+  c.Deploy("ann");
+  c.Create(TeamCluster::Policy{.name = "new", .parts = {"owner"}, .is_cel = true}.Json());
+  c.Remove(old);
+  const Value binding = c.server().Find("rolebindings/team-0/owner-ann");
+  Expect(PolicyOf(binding) == "new" && BoundUser(binding) == "ann");
+}
+
 }  // namespace
 
 void RunChangeExamples() {
+  ARenamedRuleTakesOverALateObject();
   for (const std::uint64_t seed : {1U, 2U, 3U}) {
     for (const auto change : {PolicyChange::kNone, PolicyChange::kEditMatch, PolicyChange::kRename})
       ABindingBesideAPasswordLosesItsFormerUser(change, seed);

@@ -208,8 +208,10 @@ bool TriggerController::AdvanceOffers(const std::shared_ptr<RuleState>& state,
       const bool is_new = !before.contains(offer);
       OfferStage& stage = state->offers[offer] = is_new ? OfferStage::kOffered : before.at(offer);
       if (is_new) {
-        // OfferInheritance does this for the objects of removed rules.
-        if (offered_->contains(id)) OfferTrigger(state, trigger_uid);
+        // OfferInheritance has done this for a removed rule's objects, unless a last job of that
+        // rule has created one since.
+        if (offered_->contains(id) || !state->IsNewerThan(*object))
+          OfferTrigger(state, trigger_uid);
       } else if (stage == OfferStage::kOffered) {
         unsearched.push_back(&stage);
         has_older_object = has_older_object || state->IsNewerThan(*object);
