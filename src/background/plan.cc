@@ -69,28 +69,29 @@ class Planner {
   void FindDownstreams(const PlanSink::ErrorHandler& report) {
     cause_ = "generated objects";
     ListLabelled(kPolicyNameLabel, report, [&](const ResourcePtr& resource, const Value& object) {
+      const std::string uid(MetadataField(object, "uid"));
       downstreams_[Owner::Of(object, *view_.catalog)].push_back(
-          {.ref = ObjectRef::Of(resource, object),
-           .uid = std::string(MetadataField(object, "uid")),
-           .is_clone = !GenerateLabel(object, "source-uid").empty(),
-           .is_copy = !CountsAsOriginal(*resource, object)});
+          {ObjectRef::Of(resource, object), uid});
+      facts_[uid] = {.is_clone = !GenerateLabel(object, "source-uid").empty(),
+                     .is_copy = !CountsAsOriginal(*resource, object)};
     });
   }
 
   // Reports the objects that look like copies, and whose rule no longer exists.
   void PlanCopiesOfRemovedRules() {
     std::map<std::string, bool> is_gone;  // by the rule's ID
+    const auto is_copy = [this](const Downstream& one) { return facts_.at(one.uid).is_copy; };
     for (const auto& [owner, objects] : downstreams_) {
-      if (owner.rule.empty() || std::ranges::none_of(objects, &Downstream::is_copy) ||
+      if (owner.rule.empty() || std::ranges::none_of(objects, is_copy) ||
           std::ranges::count(view_.catalog->rules(), owner.rule, &TriggerRule::id) != 0)
         continue;
       // A plan for policies from files need not have all policies of the cluster.
       const auto [known, is_new] = is_gone.try_emplace(owner.rule);
       if (is_new) known->second = IsGoneNow(client_, owner.rule);
       for (const Downstream& object : objects) {
-        if (known->second && object.is_copy)
+        if (known->second && is_copy(object))
           unclaimed_[object.uid] = {PolicyKey::OfRule(owner.rule).Describe(), object.ref,
-                                    DetailOfLeftover(object)};
+                                    DetailOfLeftover(/*is_copy=*/true)};
       }
     }
   }
@@ -147,6 +148,7 @@ class Planner {
       if (const auto found = downstreams_.find({rule.id, trigger.uid});
           found != downstreams_.end() && rule.synchronizes)
         task.state.objects = found->second;
+      for (const Downstream& one : task.state.objects) task.facts[one.uid] = facts_.at(one.uid);
       is_shown_ = Includes(object);
       if (lost->empty() && (!is_shown_ || (task.causes == 0 && task.state.objects.empty()))) return;
       if (rule.synchronizes) task.causes |= kIntroduced;
@@ -195,7 +197,7 @@ class Planner {
   void NoteLostTriggers(const TriggerRule& rule, const std::set<std::string>& lost) {
     for (const std::string& trigger_uid : lost) {
       for (const Downstream& object : downstreams_.at({rule.id, trigger_uid})) {
-        const bool may_go = !object.is_copy && rule.with_trigger == Deletes::kAlways;
+        const bool may_go = !facts_.at(object.uid).is_copy && rule.with_trigger == Deletes::kAlways;
         unclaimed_[object.uid] = {
             cause_, object.ref,
             may_go ? "its trigger is gone; the controllers may delete it if they have seen it "
@@ -271,6 +273,7 @@ class Planner {
   std::string cause_;
   bool is_shown_ = true;  // the current trigger belongs to the plan
   std::map<Owner, std::vector<Downstream>> downstreams_;
+  std::map<std::string, ObjectFacts> facts_;  // by UID
   std::set<std::pair<std::string, std::uint64_t>> shown_;
   std::set<std::string> held_;                  // UIDs
   std::set<std::string> wanted_;                // the UIDs of the objects that some rule generates

@@ -7,6 +7,7 @@
 #include <array>
 #include <utility>
 
+#include "controllers/job_shares.h"
 #include "net/backoff.h"
 
 namespace portcullis::controllers {
@@ -74,19 +75,14 @@ void WorkQueue::WaitForTenant(const std::string& key, const std::string& tenant)
   waiting_[tenant].emplace(item.place, &found->first);
 }
 
-// A revocation needs several calls and sometimes a second job. These limits leave it free jobs, and
-// a larger share of a busy API server.
 bool WorkQueue::YieldsToRevocation(Urgency urgency) const {
   using enum Urgency;
-  constexpr std::size_t kMostJobsOfChanges = 5;
-  constexpr std::size_t kMostJobsOfBacklog = 2;
   if (!running_.contains(kRevocation)) return false;
   return (urgency == kChange && running_.count(kChange) >= kMostJobsOfChanges) ||
          (urgency == kBacklog && running_.count(kBacklog) >= kMostJobsOfBacklog);
 }
 
 bool WorkQueue::HasJobForTenants() const {
-  constexpr std::size_t kMostJobsOfTenants = 2;
   return busy_tenants_.size() < std::min(kMostJobsOfTenants, concurrency_ - 1);
 }
 
@@ -123,7 +119,6 @@ const WorkQueue::Due::value_type* WorkQueue::FirstOf(Urgency urgency) const {
 
 const WorkQueue::Due::value_type* WorkQueue::Next() const {
   using enum Urgency;
-  constexpr std::uint64_t kChangesBetweenRepairs = 5;
   std::array order = {kRevocation, kChange, kBacklog, kRepair};
   if (turns_since_repair_ != 0) order = {kRevocation, kChange, kRepair, kBacklog};
   if (turns_since_repair_ >= kChangesBetweenRepairs)

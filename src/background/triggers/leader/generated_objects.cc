@@ -185,29 +185,32 @@ std::vector<ResourcePtr> GeneratedObjects::resources() const {
   return out;
 }
 
-Downstream GeneratedObjects::Completed(const Owner& owner, Downstream object) const {
+bool GeneratedObjects::HasNewManifest(const Downstream& object) const {
   const Seen* seen = Find(object.ref);
-  object.is_clone = seen != nullptr && seen->source != 0;
-  object.is_source = !clones_.empty() && clones_.contains(SourceKey(owner.rule, object.uid));
-  object.has_new_manifest =
-      seen != nullptr && seen->has_manifest && seen->layout != object.synced.layout;
-  object.is_copy = seen != nullptr && !seen->is_original && !object.is_confirmed;
-  object.heir.reset();
+  return seen != nullptr && seen->has_manifest && seen->layout != object.synced.layout;
+}
+
+ObjectFacts GeneratedObjects::FactsOf(const Owner& owner, const Downstream& object) const {
+  const Seen* seen = Find(object.ref);
+  ObjectFacts out{
+      .is_clone = seen != nullptr && seen->source != 0,
+      .is_source = !clones_.empty() && clones_.contains(SourceKey(owner.rule, object.uid)),
+      .is_copy = seen != nullptr && !seen->is_original && !object.is_confirmed};
   const auto found = contenders_.empty() ? contenders_.end() : contenders_.find(object.ref.Key());
-  if (found == contenders_.end()) return object;
+  if (found == contenders_.end()) return out;
   // A trigger that seems to be gone is the last choice, because its watch may only be late.
   const Owner* heir = nullptr;
   for (const Owner& other : found->second.owners) {
     if (other.rule != owner.rule || other == owner) continue;
     if (heir == nullptr || callbacks_.is_gone(*heir)) heir = &other;
   }
-  if (heir == nullptr) return object;
+  if (heir == nullptr) return out;
   const TriggerState& next = states_.Of(*heir);
-  object.heir = {
+  out.heir = {
       .uid = heir->trigger_uid,
       .lacks_hold = states_.Of(owner).marks.held_updates.contains(object.uid) &&
                     (!next.marks.held_updates.contains(object.uid) || !next.unsaved_marks.empty())};
-  return object;
+  return out;
 }
 
 bool GeneratedObjects::IsContestedBy(const ObjectRef& object,
@@ -222,19 +225,12 @@ bool GeneratedObjects::Shows(const Owner& owner, const Downstream& object) const
          states_.Of(owner).Find(object.uid) != nullptr;
 }
 
-std::vector<Downstream> GeneratedObjects::Of(const Owner& owner) const {
-  std::vector<Downstream> out;
-  for (const Downstream& object : states_.Of(owner).objects)
-    out.push_back(Completed(owner, object));
-  return out;
-}
-
 void GeneratedObjects::ForEach(
     const std::string& rule,
     const std::function<void(const Owner&, const Downstream&)>& visit) const {
   for (const auto& [owner, state] : states_.OfRule(rule)) {
     for (const Downstream& object : state.objects) {
-      if (!object.minutes_expected) visit(owner, Completed(owner, object));
+      if (!object.minutes_expected) visit(owner, object);
     }
   }
 }
@@ -244,7 +240,7 @@ void GeneratedObjects::ForEachUnpaired(
     const std::function<void(const Owner&, const Downstream&)>& visit) const {
   for (const auto& [owner, state] : states_.OfRule(rule)) {
     for (const Downstream& object : state.objects) {
-      if (!object.minutes_expected && !object.is_paired) visit(owner, object);
+      if (!object.minutes_expected && !object.is_paired()) visit(owner, object);
     }
   }
 }
@@ -310,12 +306,11 @@ void GeneratedObjects::Withdraw(const Owner& owner,
 
 void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   TriggerState& state = states_.Edit(owner);
-  const bool is_repeated = outcome.error && IsTransient(*outcome.error);
   // Forget the objects that the run has found deleted, and that still wait to be shown by the
   // watch. The watch may have shown both their creation and their deletion before the run that made
   // them had ended.
   std::erase_if(state.objects, [&](const Downstream& known) {
-    return !is_repeated && known.minutes_expected && outcome.vanished.contains(known.uid);
+    return !outcome.is_repeated() && known.minutes_expected && outcome.vanished.contains(known.uid);
   });
   for (const Downstream& object : outcome.objects) {
     Watch(object.ref.resource);
@@ -354,7 +349,7 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
     }
     if (outcome.dropped.contains(known.uid)) known.is_dropped = true;
     if (outcome.kept.contains(known.uid)) known.is_kept = true;
-    if (outcome.has_decided_all) known.left_because.reset();
+    if (outcome.has_decided_all()) known.left_because.reset();
     if (outcome.left_behind.contains(known.uid))
       known.left_because = outcome.left_behind.at(known.uid);
   }
@@ -363,7 +358,7 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   state.maybe_created.insert(outcome.maybe_created.begin(), outcome.maybe_created.end());
   PairCreated(state);
   for (const auto& [object, former] : outcome.taken) NoteTaken(former, owner, object);
-  if (is_repeated && !outcome.awaits_heirs) return;
+  if (outcome.is_repeated() && !outcome.awaits_older_triggers()) return;
   state.stale_clones = outcome.stale_clones;
   state.exception = outcome.exception;
 }
@@ -372,18 +367,16 @@ void GeneratedObjects::LearnContested(const Owner& owner, const RuleTask& task,
                                       const RuleOutcome& outcome) {
   // A request that the rule does not match is only one among many, and shows nothing.
   if (!task.request.empty() && !outcome.matched) return;
-  const bool is_repeated = outcome.error && IsTransient(*outcome.error);
-  const bool is_gone = outcome.takes_trigger_for_deleted ||
-                       (!outcome.has_trigger && !outcome.error && task.request.empty());
+  const bool is_gone = outcome.IsTriggerGone(task);
   const std::set<std::string> before = states_.Of(owner).contested;
   Withdraw(owner, [&](const std::string& key) {
     const bool may_be_wanted = !is_gone && (!outcome.unwritten || outcome.unwritten->contains(key));
-    return may_be_wanted && (is_repeated || contenders_.at(key).is_irreplaceable);
+    return may_be_wanted && (outcome.is_repeated() || contenders_.at(key).is_irreplaceable);
   });
   for (const ObjectRef& object : outcome.contested) {
     const Seen* seen = Find(object);
     const Downstream other{
-        .ref = object, .uid = {}, .is_clone = seen != nullptr && seen->source != 0};
+        .ref = object, .uid = {}, .was_clone = seen != nullptr && seen->source != 0};
     Contest(owner, object.Key(), IsIrreplaceable(other, task.rule->is_random));
     // The contested object may have been deleted since the rule read it.
     if (!before.contains(object.Key()) && seen == nullptr)
@@ -397,10 +390,15 @@ void GeneratedObjects::MarkUnknownToKyverno(const std::string& rule) {
   }
 }
 
+void GeneratedObjects::SetPairing(Downstream& object, PairingState pairing) {
+  if (object.is_paired() != (pairing == PairingState::kPaired)) has_pairing_changed_ = true;
+  object.pairing = pairing;
+}
+
 void GeneratedObjects::Pair(const Owner& owner, const std::vector<Downstream>& seen) {
   for (Downstream& known : states_.Edit(owner).objects) {
-    if (!known.is_paired && std::ranges::count(seen, known.uid, &Downstream::uid) != 0)
-      known.is_paired = has_pairing_changed_ = true;
+    if (std::ranges::count(seen, known.uid, &Downstream::uid) != 0)
+      SetPairing(known, PairingState::kPaired);
   }
 }
 
@@ -408,17 +406,14 @@ void GeneratedObjects::PairCreated(TriggerState& state) {
   if (state.maybe_created.empty()) return;
   for (Downstream& known : state.objects) {
     const Seen* seen = Find(known.ref);
-    if (known.is_paired || known.outlives_trigger || seen == nullptr || !seen->is_original)
-      continue;
-    if (state.maybe_created.erase(known.ref.Key()) != 0)
-      known.is_paired = has_pairing_changed_ = true;
+    if (known.pairing != PairingState::kUnpaired || seen == nullptr || !seen->is_original) continue;
+    if (state.maybe_created.erase(known.ref.Key()) != 0) SetPairing(known, PairingState::kPaired);
   }
 }
 
 void GeneratedObjects::Unpair(const Owner& owner) {
   for (Downstream& known : states_.Edit(owner).objects) {
-    known.outlives_trigger = true;
-    if (std::exchange(known.is_paired, false)) has_pairing_changed_ = true;
+    SetPairing(known, PairingState::kOutlivesTrigger);
     if (!contenders_.contains(known.ref.Key())) continue;
     for (const Owner& other : contenders_[known.ref.Key()].owners) {
       if (other != owner) callbacks_.notify(other, kResync, nullptr);
@@ -432,7 +427,7 @@ void GeneratedObjects::NotePairing(const std::string& rule, RuleRecord& record) 
     for (const Downstream& one : state.objects) {
       const FieldLayout layout = one.synced.layout.value_or(FieldLayout());
       objects[one.ref.resource->name()].push_back(
-          {one.uid, one.created, one.is_paired, {layout.body, layout.metadata}});
+          {one.uid, one.created, one.is_paired(), {layout.body, layout.metadata}});
     }
   }
   for (const auto& [name, watched] : downstreams_) {
@@ -539,7 +534,7 @@ void GeneratedObjects::OnAppeared(const ObjectRef& ref, const Seen& after, const
   known->created = after.created.seconds;
   known->was_clone = after.source != 0;
   const Pairing* stored = StoredPairingOf(ref, after);
-  known->is_paired = known->is_paired || stored != nullptr;
+  if (stored != nullptr) known->pairing = PairingState::kPaired;
   if (former != nullptr) {
     // A *paired* object may be deleted with its trigger. It stays paired under a new trigger only
     // if the change of labels can be trusted, because anybody can write a made-up UID into them. If
@@ -547,9 +542,9 @@ void GeneratedObjects::OnAppeared(const ObjectRef& ref, const Seen& after, const
     const bool stays_paired =
         is_heir || before->owner.trigger_uid == after.owner.trigger_uid ||
         env_.own_writes.Contains(ref.Key(), after.created.version).value_or(after.is_by_controller);
-    known->is_paired = known->is_paired || (former->is_paired && stays_paired);
+    if (former->is_paired() && stays_paired) known->pairing = PairingState::kPaired;
     known->is_unknown_to_kyverno = former->is_unknown_to_kyverno;
-    if (former->is_paired) NoteTaken(before->owner, after.owner, *known);
+    if (former->is_paired()) NoteTaken(before->owner, after.owner, *known);
     if (!known->synced.is_known()) known->synced = former->synced;
     callbacks_.moved(before->owner, after.owner, after.uid);
   }

@@ -80,11 +80,11 @@ class GeneratedObjects {
   // Returns whether the trigger of the generated `object` may be of this kind, judging by the
   // object's labels. If the trigger's kind is unknown, the result is true.
   bool MayHaveTriggerOf(const ObjectRef& object, const ApiResource& kind) const;
-  // Returns the owner's objects, including new ones that the watch has not shown yet.
-  std::vector<Downstream> Of(const Owner& owner) const;
-  // Returns `object` with the fields filled in that are computed on demand, such as whether it is a
-  // clone, and which other trigger contests it.
-  Downstream Completed(const Owner& owner, Downstream object) const;
+  // Returns the facts that the watch shows about the owner's object, and its heir.
+  ObjectFacts FactsOf(const Owner& owner, const Downstream& object) const;
+  // Returns whether somebody has applied a manifest over the object, and it now has other fields
+  // than when it last agreed with its rule.
+  bool HasNewManifest(const Downstream& object) const;
   // Returns whether `which` holds for one of the owners that contest the object.
   bool IsContestedBy(const ObjectRef& object, const std::function<bool(const Owner&)>& which) const;
   // Returns whether the watch shows the object with this UID, or is expected to show it for
@@ -187,6 +187,7 @@ class GeneratedObjects {
   };
 
   void Watch(const ResourcePtr& resource);
+  void SetPairing(Downstream& object, PairingState pairing);
   // Returns the stored Pairing if it says that the object is paired, or else null. It applies only
   // during the first list of the resource.
   const Pairing* StoredPairingOf(const ObjectRef& ref, const Seen& seen) const;

@@ -26,7 +26,7 @@ void HeldObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   if (owners_.empty() && outcome.held.empty()) return;
   std::set<std::string> settled;
   for (const auto& [key, hold] : states_.Of(owner).holds) {
-    if (outcome.has_decided_all || outcome.applied.contains(hold.object.uid)) settled.insert(key);
+    if (outcome.has_decided_all() || outcome.applied.contains(hold.object.uid)) settled.insert(key);
   }
   // A write ends the object's hold, even if another trigger of the rule has held the object.
   if (outcome.has_written) {
@@ -77,7 +77,7 @@ void HeldObjects::StoreTarget(const Downstream& target, RuleRecord& record) {
 
 void HeldObjects::LearnTargets(const std::string& rule, const RuleOutcome& outcome) {
   if (!records_.contains(rule)) return;
-  if (outcome.has_decided_all) swept_.insert(rule);
+  if (outcome.has_decided_all()) swept_.insert(rule);
   if (outcome.error) failed_.insert(rule);
   std::set<std::string>& stored = records_.at(rule).held_targets;
   for (const Downstream& target : outcome.objects) {

@@ -32,7 +32,7 @@ std::vector<PausedPairing::Candidate> PausedPairing::Candidates() {
     if (!rule.synchronizes) continue;
     generated_.ForEach(rule.id, [&](const Owner& owner, const Downstream& downstream) {
       ObjectRef trigger;
-      if (out.size() < kPairingBatch && !downstream.is_paired && !downstream.outlives_trigger &&
+      if (out.size() < kPairingBatch && downstream.pairing == PairingState::kUnpaired &&
           triggers_.Find(owner.trigger_uid, &trigger) != nullptr &&
           checked_.insert(downstream.uid).second)
         out.push_back({owner, downstream, std::move(trigger)});

@@ -20,12 +20,12 @@ namespace {
 constexpr std::uint64_t kSlowRemovalRetryMilliseconds = 60'000;
 
 // Adds a removed rule's object to `portcullis triggers list`, with the reason why it stays.
-void ListLeftover(const std::string& id, const RuleRecord& record, const Downstream& object,
+void ListLeftover(const std::string& id, const RuleRecord& record, const Remnant& object,
                   Backlog& out) {
-  std::string detail = DetailOfLeftover(object);
+  std::string detail = DetailOfLeftover(object.facts.is_copy);
   if (record.is_recorded)
     detail += "; it was made for a request, so if you delete it, it does not come back";
-  ListUnclaimed(id, object, HasPasswords(record), std::move(detail), out);
+  ListUnclaimed(id, object, object.MayBePassword(record), std::move(detail), out);
 }
 
 }  // namespace
@@ -67,11 +67,11 @@ void RemovedRules::MarkApplied(SyncStateStore& store) const {
     if (!record.lists_objects && !(record.deletes && IsUnderWay(item.first))) continue;
     generated_.ForEach(item.first, [&](const Owner& owner, const Downstream& one) {
       const TriggerState& state = states_.Of(owner);
-      if (!one.has_new_manifest) return;
+      if (!generated_.HasNewManifest(one)) return;
       RuleRecord deleting = record;
       deleting.deletes = true;
-      const Action fate =
-          FateOfRemnant(owner.rule, deleting, Remnant::Of(one, state, record), *env_.view).action;
+      const Remnant remnant = Remnant::Of(one, generated_.FactsOf(owner, one), state, record);
+      const Action fate = FateOfRemnant(owner.rule, deleting, remnant, *env_.view).action;
       // Marking the object as applied would end the hold that leaves its deletion to the user.
       // Without a grace period, only that hold saves the object, so it is then not marked.
       const bool needs_hold = fate == Action::kHoldDeletion && record.deletes && env_.grace() == 0;
@@ -257,8 +257,8 @@ void RemovedRules::BeginGracePeriod(const std::string& id, const RuleRecord& rec
   callbacks_.changed();
   std::size_t count = 0;
   for (const auto& [uid, one] : RemnantsOf(id))
-    count += !one.is_left_for_successor && !one.is_copy &&
-                     !IsIrreplaceable(one, HasPasswords(record)) &&
+    count += !one.is_left_for_successor && !one.facts.is_copy &&
+                     !IsIrreplaceable(one, one.MayBePassword(record)) &&
                      FateOfRemnant(id, record, one, *env_.view).action == Action::kDelete
                  ? 1
                  : 0;
@@ -330,18 +330,20 @@ std::map<std::string, Remnant> RemovedRules::RemnantsOf(const std::string& id) c
              generated_.MayHaveTriggerOf(one.ref, *successor.second) &&
              (CannotTell(rule, owner, one) || WasOnlyKept(rule, owner, one));
     };
-    Remnant& remnant = out[one.uid] = Remnant::Of(one, states_.Of(owner), record);
+    Remnant& remnant = out[one.uid] =
+        Remnant::Of(one, generated_.FactsOf(owner, one), states_.Of(owner), record);
     remnant.is_left_for_successor = std::ranges::any_of(successors, may_want_it);
   });
   return out;
 }
 
-std::vector<Hold> RemovedRules::LeftoversOf(const std::string& id, RuleRecord record) const {
+std::vector<std::pair<Remnant, Decision>> RemovedRules::LeftoversOf(const std::string& id,
+                                                                    RuleRecord record) const {
   record.deletes = true;
-  std::vector<Hold> out;
+  std::vector<std::pair<Remnant, Decision>> out;
   for (const auto& [uid, one] : RemnantsOf(id)) {
     const Decision fate = FateOfRemnant(id, record, one, *env_.view);
-    if (fate.action != Action::kLeave) out.push_back({one, fate});
+    if (fate.action != Action::kLeave) out.emplace_back(one, fate);
   }
   return out;
 }
@@ -443,14 +445,15 @@ void RemovedRules::ListFailure(const std::string& id, const Removal& removal, Ba
 void RemovedRules::List(Backlog& out) const {
   for (const auto& [id, record] : records_) {
     if (!record.lists_objects) continue;
-    for (const Hold& kept : LeftoversOf(id, record)) {
+    for (const auto& [remnant, fate] : LeftoversOf(id, record)) {
+      const Hold kept{remnant, fate};
       if (held_.Has(id, kept.object.ref)) continue;
       if (kept.decision.action == Action::kHoldDeletion) {
         out.Add(BacklogState::kHeld, id, kept.object.ref, DetailOf(kept), RemedyFor(kept));
       } else if (kept.object.is_applied) {
         ListApplied(id, kept.object.ref, out);
       } else {
-        ListLeftover(id, record, kept.object, out);
+        ListLeftover(id, record, remnant, out);
       }
     }
   }
@@ -471,7 +474,8 @@ void RemovedRules::List(Backlog& out) const {
         // A takeover may still be under way, so this entry offers no command to delete it.
         out.Add(BacklogState::kUnclaimed, item.first, one.ref,
                 "its rule was removed; it stays, because a newer rule may generate it");
-      } else if (is_due && (one.is_copy || IsIrreplaceable(one, HasPasswords(record->second)))) {
+      } else if (is_due &&
+                 (one.facts.is_copy || IsIrreplaceable(one, one.MayBePassword(record->second)))) {
         ListLeftover(item.first, record->second, one, out);
       } else if (is_due) {
         out.Add(BacklogState::kDeleting, item.first, one.ref, detail);

@@ -135,7 +135,8 @@ class RemovedRules {
   std::map<std::string, Remnant> RemnantsOf(const std::string& id) const;
   // Returns the objects that were meant to be deleted with the rule, each with the decision about
   // it.
-  std::vector<Hold> LeftoversOf(const std::string& id, RuleRecord record) const;
+  std::vector<std::pair<Remnant, Decision>> LeftoversOf(const std::string& id,
+                                                        RuleRecord record) const;
   void ListFailure(const std::string& id, const Removal& removal, Backlog& out) const;
   // Logs and counts an error. Returns true for a lasting error that has used up its quick retries.
   bool NoteFailure(const std::string& id, const base::Error& error);

@@ -106,7 +106,7 @@ void TriggerController::ReplaceLostMarks(RuleState& state) {
 // that time.
 void TriggerController::MarkAppliedInAbsence(const std::string& id) {
   generated_.ForEach(id, [this](const Owner& owner, const Downstream& object) {
-    if (object.has_new_manifest) store_->MarkApplied(owner, object.uid);
+    if (generated_.HasNewManifest(object)) store_->MarkApplied(owner, object.uid);
   });
 }
 

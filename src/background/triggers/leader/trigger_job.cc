@@ -81,14 +81,14 @@ class TaskRunner {
       return out;
     }
     out = RunRule(writer_, view_, task, ref, job_.uid, {});
-    if (!out.error || !out.why_discarded.empty()) return out;
+    if (out.is_done() || !out.why_discarded.empty()) return out;
     // A mutate-existing rule whose trigger is gone gives up without further retries. Its target may
     // have gone with the trigger, and later requests would have to wait for each attempt.
-    const bool may_lack_target =
-        !task.rule->generates && out.error->code == base::ErrorCode::kInvalid;
+    const base::ErrorCode code = out.Problem().code;
+    const bool may_lack_target = !task.rule->generates && code == base::ErrorCode::kInvalid;
     if (task.quick_retries_exhausted || task.is_last_quick_attempt ||
         (may_lack_target && presence == Presence::kGone))
-      out.why_discarded = WhyRetriesEnd(presence, out.error->code, NowSeconds() - task.queued_at);
+      out.why_discarded = WhyRetriesEnd(presence, code, NowSeconds() - task.queued_at);
     return out;
   }
 
@@ -125,16 +125,15 @@ void TriggerJob::ExecuteAll(Environment& env, Writer writer) {
   for (std::size_t i = 0; i < tasks.size(); ++i) {
     const TriggerRule& rule = *tasks[i].rule;
     // A request must not overtake one that is about to be tried again.
-    const bool waits = i != 0 && tasks[i - 1].rule == &rule && outcomes.back().error &&
-                       IsTransient(*outcomes.back().error);
+    const bool waits = i != 0 && tasks[i - 1].rule == &rule && outcomes.back().is_repeated();
     const auto begin = std::chrono::steady_clock::now();
     base::Result<RuleOutcome> outcome =
-        waits ? base::Result<RuleOutcome>(*outcomes.back().error) : runner.Run(i);
+        waits ? base::Result<RuleOutcome>(outcomes.back().Problem()) : runner.Run(i);
     turn.End();
     outcomes.push_back(outcome.ok() ? std::move(*outcome) : RuleOutcome());
     if (!outcome.ok()) {
       outcomes.back().error = outcome.error();
-      outcomes.back().is_cut_short = true;
+      outcomes.back().progress = RuleOutcome::Progress::kCutShort;
     }
     env.counters(ControllerOf(rule)).writes += writes;
     env.policy_metrics.Count(*rule.policy, writes.exchange(0), 0);

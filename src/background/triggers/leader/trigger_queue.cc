@@ -13,6 +13,7 @@
 #include "background/triggers/journal/recorded_request.h"
 #include "background/triggers/leader/outcome_reports.h"
 #include "background/triggers/run/rule_run.h"
+#include "controllers/job_shares.h"
 
 namespace portcullis::background {
 namespace {
@@ -28,7 +29,6 @@ constexpr std::uint64_t kThrottleMilliseconds = 3000;
 // A rule with more errors than this in a minute gets few or no quick retries, because they would
 // hold up other rules.
 constexpr unsigned kErrorsBeforeCrowding = 600;
-constexpr std::size_t kConcurrentJobs = 10;
 constexpr std::size_t kMaxUnkeptBytes = std::size_t{8} << 20;
 // A trigger's work is dropped once its kind has not been served for this long, unless it has a
 // recorded request or generated objects. The work is not dropped at once, because discovery lacks
@@ -40,9 +40,14 @@ constexpr std::uint64_t kLongestUnservedMilliseconds = 600'000;
 bool HasEvaluated(const RuleOutcome& outcome, const Failures& failures) {
   constexpr unsigned kAwaitedAttempts = 6;
   if (!outcome.predecessor.empty()) return false;
-  if (!outcome.error || outcome.unwritten || outcome.takes_trigger_for_deleted) return true;
-  return !IsTransient(*outcome.error) &&
+  if (outcome.is_done() || outcome.unwritten || outcome.takes_trigger_for_deleted()) return true;
+  return !outcome.is_repeated() &&
          (failures.quick_retries_exhausted || failures.attempts + 1 >= kAwaitedAttempts);
+}
+
+// Returns true if the run has ended with a lasting error that has not been reported for the item.
+bool IsNews(const RuleOutcome& outcome, const TriggerQueue::Item& item) {
+  return outcome.error && !outcome.is_repeated() && item.problem != outcome.error->message;
 }
 
 // Adds the UID to the rule's lost triggers. The set is copied, because running tasks share it.
@@ -73,9 +78,11 @@ TriggerQueue::TriggerQueue(Environment& env, const Parts& parts)
       parts_(parts),
       jobs_(env),
       queue_(
-          env.loop(), kConcurrentJobs, [this] { return !is_stopped_ && !env_.paused; },
+          env.loop(), controllers::kTriggerJobs, [this] { return !is_stopped_ && !env_.paused; },
           std::bind_front(&TriggerQueue::Reconcile, this)),
-      retries_(env.loop(), 2, [] { return true; }, std::bind_front(&TriggerQueue::Retry, this)) {}
+      retries_(
+          env.loop(), controllers::kMostJobsOfRetries, [] { return true; },
+          std::bind_front(&TriggerQueue::Retry, this)) {}
 
 void TriggerQueue::Add(const std::string& uid, const ObjectRef& trigger, Item item) {
   Work& work = work_[uid];
@@ -253,7 +260,7 @@ void TriggerQueue::OnRunEnded(const TriggerJob& run, const controllers::WorkQueu
   std::size_t number = 0;
   for (Item& item : std::exchange(work.running, {})) {
     const RuleOutcome& outcome = run.outcomes[number];
-    if (outcome.unpairs && !outcome.has_trigger && run.tasks[number].request.empty())
+    if (outcome.unpairs && !outcome.has_trigger() && run.tasks[number].request.empty())
       NoteLostTrigger(*item.rule, run.uid);
     Learn(run, run.tasks[number], outcome);
     NoteWaits(run.tasks[number], outcome, item);
@@ -262,8 +269,7 @@ void TriggerQueue::OnRunEnded(const TriggerJob& run, const controllers::WorkQueu
     // A conflict or a lost response is routine, so the item keeps its urgency for this many
     // retries, and deletions go on waiting for it.
     constexpr unsigned kRetriesInTurn = 3;
-    const bool is_retried_soon = outcome.error && IsTransient(*outcome.error) &&
-                                 !outcome.awaits_heirs && !outcome.only_deletions_wait &&
+    const bool is_retried_soon = outcome.is_repeated() && !outcome.awaits_triggers() &&
                                  item.failures.outages < kRetriesInTurn;
     if (!is_retried_soon) EndTurn(item);
     if (outcome.checked_source != 0) item.rule->checked_source = outcome.checked_source;
@@ -279,10 +285,10 @@ void TriggerQueue::OnRunEnded(const TriggerJob& run, const controllers::WorkQueu
     if (!outcome.why_discarded.empty()) {
       NoteDiscarded(env_, item.rule->id, run.trigger, run.uid, outcome.why_discarded);
       Release(item);
-    } else if (!outcome.error ||
-               (outcome.only_refusals_remain && !run.tasks[number].request.empty())) {
+    } else if (outcome.is_done() || (outcome.progress == RuleOutcome::Progress::kOnlyWritesRemain &&
+                                     !run.tasks[number].request.empty())) {
       OnSuccess(run, number, item, work);
-    } else if (OnFailure(run, number, item, work)) {
+    } else if (OnUnfinished(run, number, item, work)) {
       retries = true;
       Merge(work.waiting, std::move(item));
     }
@@ -332,13 +338,14 @@ void TriggerQueue::Learn(const TriggerJob& run, const RuleTask& task, const Rule
   }
   if (outcome.unpairs) {
     parts_.generated.Unpair(owner);
-  } else if (outcome.has_trigger) {
+  } else if (outcome.has_trigger()) {
     parts_.generated.Pair(owner, task.state.objects);
   }
   for (const SourceRef& source : outcome.sources)
     parts_.generated.Depend(owner, source, run.source_clock);
-  parts_.grace_periods.Learn(*rule.policy, owner, outcome,
-                             !outcome.is_cut_short && task.request.empty());
+  const bool names_all_obsolete = outcome.progress != RuleOutcome::Progress::kCutShort &&
+                                  !outcome.is_repeated() && task.request.empty();
+  parts_.grace_periods.Learn(*rule.policy, owner, outcome, names_all_obsolete);
   if (!task.is_request_inherited) return;
   const auto withdraw = [&store = parts_.store, owner] { store.WithdrawOffer(owner); };
   // A trigger that shares an object with another trigger stores the borrowed request too, because
@@ -346,13 +353,13 @@ void TriggerQueue::Learn(const TriggerJob& run, const RuleTask& task, const Rule
   const bool shares_object = task.replaces_predecessor && !outcome.contested.empty();
   if (outcome.has_taken_over || shares_object)
     return parts_.store.SetRequest(owner, task.state.request, withdraw);
-  if (!outcome.error && outcome.objects.empty()) withdraw();
+  if (outcome.is_done() && outcome.objects.empty()) withdraw();
 }
 
 void TriggerQueue::OnSuccess(const TriggerJob& run, std::size_t number, Item& item, Work& work) {
   const TriggerRule& rule = *run.tasks[number].rule;
   const RuleOutcome& outcome = run.outcomes[number];
-  if (item.failures.quick_retries_exhausted && item.request.empty() && !outcome.has_trigger &&
+  if (item.failures.quick_retries_exhausted && item.request.empty() && !outcome.has_trigger() &&
       !outcome.has_written)
     NoteDiscarded(env_, rule.id, run.trigger, run.uid, "its object is gone");
   if (outcome.has_listed && !rule.reads_trigger && item.rule->rule != nullptr &&
@@ -383,19 +390,18 @@ void TriggerQueue::OnSuccess(const TriggerJob& run, std::size_t number, Item& it
   // Run the rule again, because the trigger may have changed since the request. That run also
   // repeats a refused write. Repeating the request itself would bring back what a later request
   // deletes.
-  const unsigned repeated = outcome.error ? kUpdated | kUnfinished : 0U;
+  const unsigned repeated = outcome.is_done() ? 0U : kUpdated | kUnfinished;
   Add(run.uid, run.trigger,
       {.rule = item.rule, .causes = kResync | repeated, .settled_causes = repeated});
   parts_.store.SetRequest({rule.id, run.uid}, origin,
                           [this, handled = item]() mutable { Release(handled); });
 }
 
-bool TriggerQueue::OnFailure(const TriggerJob& run, std::size_t number, Item& item, Work& work) {
-  constexpr unsigned kLoggedOutage = 3;  // one conflict is routine
+bool TriggerQueue::OnUnfinished(const TriggerJob& run, std::size_t number, Item& item, Work& work) {
   const RuleTask& task = run.tasks[number];
   const TriggerRule& rule = *task.rule;
   const RuleOutcome& outcome = run.outcomes[number];
-  const bool is_transient = IsTransient(*outcome.error);
+  const bool is_transient = outcome.is_repeated();
   if (!rule.generates) {
     std::set<std::string> finished;
     for (const Downstream& target : item.objects) finished.insert(target.uid);
@@ -418,28 +424,36 @@ bool TriggerQueue::OnFailure(const TriggerJob& run, std::size_t number, Item& it
     const std::string origin = OriginOf(task.request, rule);
     if (!origin.empty()) parts_.store.SetRequest({rule.id, run.uid}, origin, [] {});
   }
-  if (outcome.has_tried_creation && rule.synchronizes && rule.is_volatile && !rule.has_one_target)
-    NoteUnfinished(run.uid, run.trigger, item);
-  if (outcome.has_replaced_values) item.causes |= kValuesReplaced;
-  if (outcome.only_refusals_remain) item.settled_causes = item.causes;
-  if (is_transient && !task.quick_retries_exhausted && run.trigger.resource != nullptr &&
-      task.lost_triggers != nullptr && !outcome.only_deletions_wait && !outcome.awaits_heirs)
+  if ((outcome.retry_causes & kUnfinished) != 0) NoteUnfinished(run.uid, run.trigger, item);
+  item.causes |= outcome.retry_causes;
+  if (outcome.progress == RuleOutcome::Progress::kOnlyWritesRemain)
+    item.settled_causes = item.causes;
+  if (is_transient && !outcome.awaits_triggers() && !task.quick_retries_exhausted &&
+      run.trigger.resource != nullptr && task.lost_triggers != nullptr)
     last_failure_ = uv_now(env_.loop());
-  const bool is_news = !is_transient && item.problem != outcome.error->message;
-  if (outcome.has_written || is_news)
+  if (outcome.has_written || IsNews(outcome, item))
     ReportOutcome(*env_.events, parts_.reports,
                   {run.view->catalog, run.trigger, run.uid, task, outcome});
   if (item.rule->rule == nullptr || (env_.paused && is_transient)) return true;
   if (!outcome.predecessor.empty()) item.predecessor = outcome.predecessor;
-  if (outcome.awaits_heirs) {
+  if (!outcome.awaits_triggers()) return OnFailure(run, number, item, work);
+  if (outcome.awaits_older_triggers()) {
     AwaitHeirs(task, outcome, item);
-    return true;
-  }
-  if (outcome.only_deletions_wait) {
+  } else {
     item.awaits_jobs = true;
     item.is_searched = false;  // it has been evaluated
-    return true;
   }
+  return true;
+}
+
+bool TriggerQueue::OnFailure(const TriggerJob& run, std::size_t number, Item& item, Work& work) {
+  constexpr unsigned kLoggedOutage = 3;  // one conflict is routine
+  const RuleTask& task = run.tasks[number];
+  const TriggerRule& rule = *task.rule;
+  const RuleOutcome& outcome = run.outcomes[number];
+  const base::Error problem = outcome.Problem();
+  const bool is_transient = outcome.is_repeated();
+  const bool is_news = IsNews(outcome, item);
   // A run that only waits for a write to the journal has shown that it wants the object, so a
   // search does not count it as an error.
   const bool only_waits =
@@ -450,11 +464,10 @@ bool TriggerQueue::OnFailure(const TriggerJob& run, std::size_t number, Item& it
   const bool is_crowded =
       ++errors_[rule.id] > kErrorsBeforeCrowding || (!task.update.empty() && !is_transient);
   const std::optional<std::uint64_t> delay =
-      item.failures.Add(outcome.error->code, is_crowded, uv_now(env_.loop()));
-  if (!is_transient || item.failures.outages >= kLoggedOutage)
-    item.problem = outcome.error->message;
+      item.failures.Add(problem.code, is_crowded, uv_now(env_.loop()));
+  if (!is_transient || item.failures.outages >= kLoggedOutage) item.problem = problem.message;
   if (is_news || (is_transient && item.failures.outages == kLoggedOutage)) {
-    env_.Fail(ControllerOf(rule), SubjectOf(rule.id, run.trigger, run.uid), *outcome.error);
+    env_.Fail(ControllerOf(rule), SubjectOf(rule.id, run.trigger, run.uid), problem);
     env_.policy_metrics.Count(*rule.policy, 0, 1);
   }
   // A new cause that arrived during the run is tried at once.

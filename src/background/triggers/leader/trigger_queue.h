@@ -237,8 +237,9 @@ class TriggerQueue {
   std::string MissingList(const std::vector<const ActiveRule*>& rules) const;
   // Returns true if nothing can be on its way that would save this object of a deleted trigger.
   bool NeedsNoWait(const ActiveRule& rule, const std::string& uid, const Downstream& object) const;
-  // Returns the value for Downstream::ended_check in the item's next run.
-  HeirCheck EndedCheckOf(const std::string& uid, const Item& item, const Downstream& object) const;
+  // Returns the value for ObjectFacts::ended_check in the item's next run.
+  HeirCheck EndedCheckOf(const std::string& uid, const Item& item, const Downstream& object,
+                         bool is_revocable) const;
   // Records in the item what its run has had to wait for.
   void NoteWaits(const RuleTask& task, const RuleOutcome& outcome, Item& item);
   // Returns what the deletion still waits for, as the end of a sentence, or "" if it may go on.
@@ -265,6 +266,8 @@ class TriggerQueue {
   void Retry(const std::string& uid, const controllers::WorkQueue::Done& done);
   void Reconcile(const std::string& uid, const controllers::WorkQueue::Done& done);
   RuleTask TaskFor(const std::string& uid, const Item& item, const Trigger* known) const;
+  ObjectFacts FactsFor(const std::string& uid, const Item& item, const TriggerState& state,
+                       const Downstream& object) const;
   std::vector<Predecessor> PredecessorsOf(const ActiveRule& active, const RuleTask& task,
                                           const std::string& uid) const;
   // Adds to `predecessors` the rules whose objects `active` may take over, if they have stored a
@@ -283,7 +286,10 @@ class TriggerQueue {
   void AdvanceSearches();
   void OnRunEnded(const TriggerJob& run, const controllers::WorkQueue::Done& done);
   void Learn(const TriggerJob& run, const RuleTask& task, const RuleOutcome& outcome);
-  // Returns whether to try again soon. Otherwise the item has been moved to the failed ones.
+  // Handles a run that waits or has failed. Returns whether to try again soon. Otherwise the item
+  // has been moved to the failed ones.
+  bool OnUnfinished(const TriggerJob& run, std::size_t number, Item& item, Work& work);
+  // Counts and logs the problem of such a run, and returns the same as OnUnfinished.
   bool OnFailure(const TriggerJob& run, std::size_t number, Item& item, Work& work);
   void OnSuccess(const TriggerJob& run, std::size_t number, Item& item, Work& work);
   void SetAside(const std::string& uid, Work& work, Item item, std::uint64_t delay);

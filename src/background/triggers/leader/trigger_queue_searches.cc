@@ -10,6 +10,7 @@
 
 #include "background/triggers/leader/trigger_queue.h"
 #include "base/shrink.h"
+#include "controllers/job_shares.h"
 
 namespace portcullis::background {
 namespace {
@@ -65,11 +66,13 @@ bool TriggerQueue::IsInheriting(const std::string& uid, const ActiveRule& rule) 
 }
 
 void TriggerQueue::AwaitHeirs(const RuleTask& task, const RuleOutcome& outcome, Item& item) {
+  const bool is_revocation = outcome.wait == Wait::kOlderTriggersOfRevocation;
   item.awaits_heirs = true;
-  if (outcome.revocation_awaits_heirs) item.urgency = controllers::Urgency::kRevocation;
+  if (is_revocation) item.urgency = controllers::Urgency::kRevocation;
   const ActiveRule& rule = *item.rule;
   const auto is_covered = [&](const Downstream& object) {
-    return !object.may_have_unknown_heir || rule.searched_objects.contains(object.uid);
+    return !task.FactsOf(object).may_have_unknown_heir ||
+           rule.searched_objects.contains(object.uid);
   };
   const auto cover = [&rule](const TriggerState& state) {
     for (const Downstream& object : state.objects) {
@@ -80,12 +83,12 @@ void TriggerQueue::AwaitHeirs(const RuleTask& task, const RuleOutcome& outcome, 
     // A search that does not cover the object may last as long as the backlog. A revocation cannot
     // wait for its end, so the search starts again. Other objects rely on the old search until the
     // new one can start.
-    if (outcome.revocation_awaits_heirs && CanSearch(parts_.triggers, rule)) rule.heir_search = {};
+    if (is_revocation && CanSearch(parts_.triggers, rule)) rule.heir_search = {};
     if (!Search(item.rule, rule.heir_search, /*includes_older=*/true)) return;
     cover(task.state);
     for (const auto& [owner, state] : parts_.states.OfRule(rule.id)) cover(state);
   }
-  if (outcome.revocation_awaits_heirs) rule.heir_search.delays_revocation = true;
+  if (is_revocation) rule.heir_search.delays_revocation = true;
 }
 
 const TriggerQueue::Item* TriggerQueue::SearchedItem(const ActiveRule& rule,
@@ -145,16 +148,14 @@ void TriggerQueue::Advance(const std::shared_ptr<const ActiveRule>& rule, Trigge
 
 void TriggerQueue::PreferOlderTriggers(const ActiveRule& rule, const TriggerSearch& search) {
   using enum controllers::Urgency;
-  // A rule can have thousands of older triggers. This limit keeps half of the ten jobs free for new
-  // Namespaces and other revocations.
-  constexpr std::ptrdiff_t kMostAtOnce = 5;
   const auto is_preferred = [&](const std::string& uid) {
     const Item* item = SearchedItem(rule, uid);
     return item != nullptr && item->urgency == kRevocation;
   };
-  std::ptrdiff_t preferred = std::ranges::count_if(search.older_queued, is_preferred);
+  auto preferred =
+      static_cast<std::size_t>(std::ranges::count_if(search.older_queued, is_preferred));
   for (const std::string& uid : search.older_queued) {
-    if (preferred >= kMostAtOnce) return;
+    if (preferred >= controllers::kMostJobsOfUrgentSearch) return;
     Work& work = work_.at(uid);
     const Item* searched = SearchedItem(rule, uid);
     for (Item& item : work.waiting) {

@@ -52,36 +52,8 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
     if (former.ref.resource != nullptr && task.state.Find(former.uid) == nullptr)
       task.state.objects.push_back(std::move(former));
   }
-  const auto is_waiting = [&](const Owner& other) {
-    return other.trigger_uid != uid && HasScopeOf(other.rule, active.id) &&
-           parts_.triggers.Find(other.trigger_uid) != nullptr &&
-           std::ranges::count(env_.view->catalog->rules(), other.rule, &TriggerRule::id) != 0;
-  };
-  for (Downstream& object : task.state.objects) {
-    object = parts_.generated.Completed(owner, object);
-    object.is_awaited = parts_.generated.IsContestedBy(object.ref, is_waiting);
-    if (object.heir) parts_.triggers.Find(object.heir->uid, &object.heir->trigger);
-    // The edit may have moved the object into another rule, which has yet to take it over.
-    if (active.IsEditedSince(object) && !parts_.successors(active.id, object).empty()) {
-      if (MayBeOffered(task.state, object)) {
-        object.check_after_trigger = HeirCheck::kOtherRules;
-      } else {
-        object.is_awaited = true;
-      }
-    }
-    object.is_revocable = !object.heir && IsRevocable(active, uid, object);
-    const TriggerSearch& search = active.heir_search;
-    object.may_have_unknown_heir =
-        active.IsNewerThan(object) &&
-        (!active.searched_objects.contains(object.uid) ||
-         (object.is_revocable ? search.AwaitsOlderTriggers() : search.Delays(object)));
-    object.ended_check = EndedCheckOf(uid, item, object);
-    if (!active.predecessor || object.confirmed_incarnation == active.incarnation) continue;
-    const Remnant remnant = Remnant::Of(object, task.state, *active.predecessor);
-    object.is_of_deleted_policy =
-        FateOfRemnant(active.id, *active.predecessor, remnant, *env_.view).action ==
-        Action::kDelete;
-  }
+  for (const Downstream& object : task.state.objects)
+    task.facts[object.uid] = FactsFor(uid, item, task.state, object);
   task.migration.holds_due_deletions = active.holds_due_deletions;
   task.migration.incarnation = active.incarnation;
   task.unlisted = parts_.generated.UnlistedOf(active.id);
@@ -119,6 +91,38 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
       Moment{known->written.by_anyone, known->created.version} > active.since;
   if (!has_own_request) BarOtherRequests(predecessors, task);
   return task;
+}
+
+ObjectFacts TriggerQueue::FactsFor(const std::string& uid, const Item& item,
+                                   const TriggerState& state, const Downstream& object) const {
+  const ActiveRule& active = *item.rule;
+  ObjectFacts out = parts_.generated.FactsOf({active.id, uid}, object);
+  out.is_awaited = parts_.generated.IsContestedBy(object.ref, [&](const Owner& other) {
+    return other.trigger_uid != uid && HasScopeOf(other.rule, active.id) &&
+           parts_.triggers.Find(other.trigger_uid) != nullptr &&
+           std::ranges::count(env_.view->catalog->rules(), other.rule, &TriggerRule::id) != 0;
+  });
+  if (out.heir) parts_.triggers.Find(out.heir->uid, &out.heir->trigger);
+  // The edit may have moved the object into another rule, which has yet to take it over.
+  if (active.IsEditedSince(object) && !parts_.successors(active.id, object).empty()) {
+    if (MayBeOffered(state, object)) {
+      out.check_after_trigger = HeirCheck::kOtherRules;
+    } else {
+      out.is_awaited = true;
+    }
+  }
+  out.is_revocable = !out.heir && IsRevocable(active, uid, object);
+  const TriggerSearch& search = active.heir_search;
+  out.may_have_unknown_heir =
+      active.IsNewerThan(object) &&
+      (!active.searched_objects.contains(object.uid) ||
+       (out.is_revocable ? search.AwaitsOlderTriggers() : search.Delays(object)));
+  out.ended_check = EndedCheckOf(uid, item, object, out.is_revocable);
+  if (!active.predecessor || object.confirmed_incarnation == active.incarnation) return out;
+  const Remnant remnant = Remnant::Of(object, out, state, *active.predecessor);
+  out.is_of_deleted_policy =
+      FateOfRemnant(active.id, *active.predecessor, remnant, *env_.view).action == Action::kDelete;
+  return out;
 }
 
 std::vector<Predecessor> TriggerQueue::PredecessorsOf(const ActiveRule& active,

@@ -99,7 +99,7 @@ bool TriggerQueue::NeedsNoWait(const ActiveRule& rule, const std::string& uid,
 }
 
 HeirCheck TriggerQueue::EndedCheckOf(const std::string& uid, const Item& item,
-                                     const Downstream& object) const {
+                                     const Downstream& object, bool is_revocable) const {
   const ActiveRule& rule = *item.rule;
   const auto waiting = std::ranges::find_if(
       item.deletions, [&](const WaitingDeletion& one) { return one.object.uid == object.uid; });
@@ -111,7 +111,7 @@ HeirCheck TriggerQueue::EndedCheckOf(const std::string& uid, const Item& item,
          (waiting->needs != HeirCheck::kOtherRules || parts_.undecided(rule.id, object).empty()));
     return still_holds ? waiting->needs : HeirCheck::kJobs;
   }
-  if (queue_.size() != 1) return object.is_revocable ? HeirCheck::kJobs : HeirCheck::kNone;
+  if (queue_.size() != 1) return is_revocable ? HeirCheck::kJobs : HeirCheck::kNone;
   return waiting == item.deletions.end() && IsShownAsDeleted(uid) && NeedsNoWait(rule, uid, object)
              ? HeirCheck::kEarlierTriggers
              : HeirCheck::kJobs;
@@ -131,7 +131,7 @@ void TriggerQueue::NoteWaits(const RuleTask& task, const RuleOutcome& outcome, I
     before.erase(old);
   }
   // A run that has failed may not have come as far as the other objects.
-  if (!outcome.only_deletions_wait || outcome.awaits_heirs)
+  if (outcome.wait != Wait::kOtherTriggers)
     std::ranges::move(before, std::back_inserter(item.deletions));
   if (!item.deletions.empty() || !item.awaited_deletions.empty())
     deletions_.StartWithin(kDeletionCheckMilliseconds);

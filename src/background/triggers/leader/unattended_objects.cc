@@ -58,7 +58,7 @@ void UnattendedObjects::ListLeftBehind(const TriggerRule& rule, Backlog& out) co
       const bool is_copy = object.left_because == Reason::kIsCopy;
       const bool has_trigger =
           parts_.triggers.Find(owner.trigger_uid) != nullptr ||
-          (object.is_paired && (is_copy || IsIrreplaceable(object, rule.is_random)));
+          (object.is_paired() && (is_copy || IsIrreplaceable(object, rule.is_random)));
       if (!has_trigger || (rule.MatchesEvents() && !object.is_kept)) continue;
       if (is_applied) {
         ListApplied(rule.id, object.ref, out);

@@ -81,15 +81,13 @@ struct Heir {
   bool lacks_hold = false;
 };
 
-// How thoroughly the leader has looked for heirs to an object. Each check includes those before it.
-enum class HeirCheck : std::uint8_t {
-  kNone,
-  // The triggers that were queued for the object's rule have had their first attempts.
-  kJobs,
-  // The rule has been evaluated for every trigger that was there when the object's own one went.
-  kEarlierTriggers,
-  // The other rules have declined to take the object over.
-  kOtherRules,
+// Says whether a generated object may be deleted with its trigger.
+enum class PairingState : std::uint8_t {
+  kUnpaired,
+  // A leader has seen the object while its trigger existed.
+  kPaired,
+  // The object must stay, for example because a PolicyException covers the trigger.
+  kOutlivesTrigger,
 };
 
 // What the leader remembers about one generated object.
@@ -98,15 +96,9 @@ struct Downstream {
   std::string uid;
   // This leader has seen the rule generate the object. Labels are no proof, as they can be copied.
   bool is_confirmed = false;
-  // A leader has seen the object while its trigger existed, so it may be deleted with the trigger.
-  bool is_paired = false;
-  // `is_paired` was cleared on purpose, for example because a PolicyException covers the trigger.
-  bool outlives_trigger = false;
-  bool is_clone = false;
+  PairingState pairing = PairingState::kUnpaired;
   // The object had the labels of a clone when the watch first showed it. They may be gone now.
   bool was_clone = false;
-  // This object has the rule's labels, but it is really the source of the rule's clones.
-  bool is_source = false;
   // This leader has seen the clone's source, and Kyverno would notice a change of that source too.
   // During a migration from Kyverno, a clone is deleted with its source only if this is set.
   bool saw_source = false;
@@ -122,22 +114,9 @@ struct Downstream {
   // of waiting. Otherwise it is nullopt.
   std::optional<unsigned> minutes_expected = {};
   std::optional<GracePeriod> grace = {};
-  std::optional<Heir> heir = {};
-  // Deleting the object would be a *revocation*: it ends access, so it waits for no backlog.
-  bool is_revocable = false;
-  // A trigger that is older than the rule may be an heir, but has not been evaluated yet.
-  bool may_have_unknown_heir = false;
-  HeirCheck ended_check = HeirCheck::kOtherRules;
-  // The check that must end before the object is deleted with its trigger, unless it grants access.
-  HeirCheck check_after_trigger = HeirCheck::kEarlierTriggers;
   // The watch shows that somebody has edited the object or applied a manifest over it, as defined
   // by IsAppliedByOthers.
   bool is_applied = false;
-  // Somebody has applied a manifest over the object, and its layout differs from that in `synced`.
-  bool has_new_manifest = false;
-  // The object has a rule's labels, but this leader has not seen the rule generate it, and it does
-  // not count as an original (CountsAsOriginal).
-  bool is_copy = false;
   // A rule gets a new incarnation number when it is deleted and created again. This is the number
   // that it had when it last generated the object.
   unsigned confirmed_incarnation = 0;
@@ -145,9 +124,6 @@ struct Downstream {
   std::int64_t confirmed_digest = 0;
   // The rule's `conditions_digest` at that time.
   std::uint64_t confirmed_conditions = 0;
-  // This leader saw the policy deleted and created again. The object was due to be deleted with the
-  // old policy, and the new one has not generated it.
-  bool is_of_deleted_policy = false;
   // Why the object stays, although its trigger exists and its rule no longer generates it.
   std::optional<Reason> left_because = {};
   // True if the object stays although its rule no longer generates it, and another rule may take it
@@ -155,8 +131,8 @@ struct Downstream {
   bool is_dropped = false;
   // The object would have been deleted, but is irreplaceable (irreplaceable.h).
   bool is_kept = false;
-  // Another trigger is waiting for the object's name, or may want it but cannot be asked.
-  bool is_awaited = false;
+
+  bool is_paired() const { return pairing == PairingState::kPaired; }
 };
 
 inline constexpr std::string_view kUnclaimedMessage =

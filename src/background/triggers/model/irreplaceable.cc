@@ -15,8 +15,7 @@ using doc::Value;
 bool IsIrreplaceable(const Downstream& object, bool has_passwords) {
   const ApiResource& resource = *object.ref.resource;
   return resource.group.empty() &&
-         analysis::IsIrreplaceableKind(resource.kind,
-                                       has_passwords && !object.is_clone && !object.was_clone);
+         analysis::IsIrreplaceableKind(resource.kind, has_passwords && !object.was_clone);
 }
 
 Value WithRandomKeysKept(const Value& live, const Value& wanted, const Value& again,

@@ -10,7 +10,7 @@
 namespace portcullis::background {
 
 // `has_passwords` says that the object's rule may call `random`. Each of its Secrets is then a
-// password, unless it is a clone.
+// password, unless it was a clone. Pass false for an object that is known to be a clone now.
 bool IsIrreplaceable(const Downstream& object, bool has_passwords);
 
 // `wanted` and `again` are the same Secret from two evaluations of its rule, and `again` may be

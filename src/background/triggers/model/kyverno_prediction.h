@@ -65,8 +65,8 @@ class KyvernoPrediction {
   // Adjusts `out` for an object that the rule no longer generates. If the policy was deleted and
   // created again, Kyverno would have deleted the object already. The deletion is then not held,
   // but only delayed by the usual grace period.
-  void DescribeUnwanted(const Downstream& known, Situation& out) const {
-    if (!is_on_ || !known.is_of_deleted_policy) return;
+  void DescribeUnwanted(const ObjectFacts& facts, Situation& out) const {
+    if (!is_on_ || !facts.is_of_deleted_policy) return;
     out.kyverno_compat = false;
     if (out.IsByTrigger()) out.event = Situation::Event::kNone;
   }

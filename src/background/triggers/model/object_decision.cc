@@ -6,6 +6,7 @@
 
 #include <optional>
 
+#include "background/triggers/model/deletion_decision.h"
 #include "background/triggers/model/kyverno_prediction.h"
 
 namespace portcullis::background {
@@ -21,7 +22,7 @@ class Decider : private Situation {
     if (result == Result::kUnknown) return {};
     if (owner == Owner::kSource) return {Action::kLeave, Reason::kIsSource};
     if (upkeep == Upkeep::kRemoved) return OfRemovedRule();
-    return IsWanted() ? OfWanted() : OfUnwanted();
+    return IsWanted() ? OfWanted() : DecideByCause(*this);
   }
 
  private:
@@ -32,20 +33,6 @@ class Decider : private Situation {
                                 : IsEdited() || history == History::kSourceEdited
                                     ? Reason::kEdited
                                     : Reason::kDiffers};
-  }
-  Decision DeleteNow(Reason reason) const {
-    return {owner == Owner::kShared ? Action::kHandOver : Action::kDelete, reason};
-  }
-  Decision DeleteAfterGrace(Reason reason) const {
-    return history == History::kGraceOver ? DeleteNow(reason)
-                                          : Decision{Action::kDeleteAfterGrace, reason};
-  }
-  // Returns why the object must not be deleted, whatever has happened to its rule, trigger or
-  // source. Returns nullopt if it may be.
-  std::optional<Reason> LackOfProof() const {
-    if (owner == Owner::kCopy) return Reason::kIsCopy;
-    if (owner == Owner::kUnpaired) return Reason::kUnclaimed;
-    return IsOwn() ? std::nullopt : std::optional(Reason::kNotGenerated);
   }
 
   Decision OfRemovedRule() const {
@@ -72,51 +59,15 @@ class Decider : private Situation {
     if (history == History::kMetadataEdited) return {Action::kRestoreMetadata, Reason::kEdited};
     return {Action::kLeave, Reason::kKeepsValues};
   }
-
-  // Decides about an object that the rule has generated earlier, but does not generate now.
-  Decision OfUnwanted() const {
-    if (upkeep != Upkeep::kSynchronized) return {Action::kLeave, Reason::kNotSynchronized};
-    if (const std::optional<Reason> lack = LackOfProof()) return {Action::kLeave, *lack};
-    const bool is_gone = event == Event::kGone;
-    if (!is_gone && Matches() && form == Form::kOneObject)
-      return {Action::kLeave, Reason::kOtherName};
-    if (!is_gone && source == Source::kOther) return {Action::kLeave, Reason::kOtherSource};
-    if (source == Source::kMissing) return DeleteAfterGrace(Reason::kSourceMissing);
-    if (is_gone && matches_every_request) return DeleteNow(Reason::kTriggerDeleted);
-    if (result == Result::kMissesObject) return {};
-    // An unrelated update of the trigger does not cut a grace period short. Without the trigger,
-    // nothing shows whether the cause of the period still holds.
-    if (HasPeriod() && !is_gone) return DeleteAfterGrace(Reason::kNoLongerGenerated);
-    // A deletion that an earlier leader may have held (left to the user) is resumed only if the
-    // rule would delete the object. If the rule keeps its objects when it stops matching, no
-    // earlier leader can have held a deletion.
-    if (IsHeld() && !is_gone && (matches_every_request || Matches()))
-      return DeleteAfterGrace(Reason::kNoLongerGenerated);
-    if (is_gone || !IsObsolete()) return {Action::kLeave, Reason::kKeptByRule};
-    // The deletion waits, because its real cause may be a lookup that is wrong for a moment, or a
-    // mistake in the rule.
-    if (!IsByTrigger() || rule_change != RuleChange::kNone ||
-        IsAnyOf(result, Result::kNoMatchByNamespace, Result::kNoMatchByLookup))
-      return DeleteAfterGrace(Reason::kNoLongerGenerated);
-    return DeleteNow(Reason::kTriggerUnmatched);
-  }
-
-  bool IsObsolete() const {
-    // The object is not obsolete if a condition such as "no such object exists yet" has turned
-    // false because the rule has generated it. Nor is it if it has only dropped out of a `foreach`.
-    if (result == Result::kNoMatchByOwnOutput || (Matches() && form == Form::kLoop)) return false;
-    const bool is_steady =
-        IsAnyOf(result, Result::kOthers, Result::kNoMatch, Result::kNoMatchByNamespace);
-    if (matches_every_request && (is_steady || IsByTrigger() || rule_change == RuleChange::kEdited))
-      return true;
-    // A clone is obsolete if its source still exists but is no longer in the list that the rule
-    // clones.
-    return Matches() && source == Source::kPresent &&
-           (history == History::kSourceEdited || form == Form::kCloneList);
-  }
 };
 
 }  // namespace
+
+std::optional<Reason> Situation::LackOfProof() const {
+  if (owner == Owner::kCopy) return Reason::kIsCopy;
+  if (owner == Owner::kUnpaired) return Reason::kUnclaimed;
+  return IsOwn() ? std::nullopt : std::optional(Reason::kNotGenerated);
+}
 
 Decision DecideWithoutHolds(const Situation& situation) { return Decider(situation).Run(); }
 

@@ -11,6 +11,7 @@
 // (docs/holds.md). A *grace period* is a delay before a deletion, in case its cause goes away.
 
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 namespace portcullis::background {
@@ -19,6 +20,8 @@ template <typename T, typename... Rest>
 bool IsAnyOf(T value, Rest... rest) {
   return ((value == rest) || ...);
 }
+
+enum class Reason : std::uint8_t;
 
 // All that Decide knows about one generated object, its rule and its trigger. Each enum ends with
 // kCount, so that object_decision_test.cc can check every combination.
@@ -194,6 +197,9 @@ struct Situation {
   bool IsByTrigger() const { return IsAnyOf(event, Event::kChanged, Event::kRequested); }
   // Returns whether the rule matches the trigger without generating this object.
   bool Matches() const { return IsAnyOf(result, Result::kOthers, Result::kOthersByLookup); }
+  // Returns why the object must not be deleted, whatever has happened to its rule, trigger or
+  // source. Returns nullopt if it may be.
+  std::optional<Reason> LackOfProof() const;
 };
 
 // A target that a mutate-existing rule would change.

@@ -130,6 +130,40 @@ struct Predecessor {
   std::shared_ptr<const std::set<std::string>> given_up = {};
 };
 
+// How thoroughly the leader has looked for heirs to an object. Each check includes those before it.
+enum class HeirCheck : std::uint8_t {
+  kNone,
+  // The triggers that were queued for the object's rule have had their first attempts.
+  kJobs,
+  // The rule has been evaluated for every trigger that was there when the object's own one went.
+  kEarlierTriggers,
+  // The other rules have declined to take the object over.
+  kOtherRules,
+};
+
+// What the leader works out about a Downstream for one run. None of it is remembered.
+struct ObjectFacts {
+  // The watch shows the object with the labels of a clone.
+  bool is_clone = false;
+  // The object has the rule's labels, but it is really the source of the rule's clones.
+  bool is_source = false;
+  // This leader has not seen the rule generate the object, and CountsAsOriginal is false for it.
+  bool is_copy = false;
+  // This leader saw the policy deleted and created again. The object was due to be deleted with the
+  // old policy, and the new one has not generated it.
+  bool is_of_deleted_policy = false;
+  std::optional<Heir> heir = {};
+  // Another trigger is waiting for the object's name, or may want it but cannot be asked.
+  bool is_awaited = false;
+  // Deleting the object would be a *revocation*: it ends access, so it waits for no backlog.
+  bool is_revocable = false;
+  // A trigger that is older than the rule may be an heir, but has not been evaluated yet.
+  bool may_have_unknown_heir = false;
+  HeirCheck ended_check = HeirCheck::kOtherRules;
+  // The check that must end before the object is deleted with its trigger, unless it grants access.
+  HeirCheck check_after_trigger = HeirCheck::kEarlierTriggers;
+};
+
 // The part of a task that matters only during and after a migration from Kyverno: the evidence for
 // predicting Kyverno, and the holds that the prediction has left (docs/holds.md).
 struct MigrationFacts {
@@ -170,6 +204,8 @@ struct RuleTask {
   // What the leader remembers about this rule and trigger, if the rule synchronizes. It includes
   // objects that were just deleted or lost their labels.
   TriggerState state = {};
+  // The facts about each of `state.objects`, by UID.
+  std::map<std::string, ObjectFacts> facts = {};
   // An earlier leader's record of which objects may be deleted with their trigger. The key is an
   // ApiResource::name, such as "secrets". Only those that this leader has not listed yet are
   // included.
@@ -235,6 +271,10 @@ struct RuleTask {
   std::int64_t rule_version = 0;
   MigrationFacts migration = {};
 
+  ObjectFacts FactsOf(const Downstream& object) const {
+    const auto found = facts.find(object.uid);
+    return found == facts.end() ? ObjectFacts() : found->second;
+  }
   // Returns true if the loaded rule with the ID `owner` has given up the object with this UID, and
   // this rule may take it over.
   bool IsOffered(const std::string& owner, std::string_view uid) const {
@@ -275,36 +315,66 @@ struct RuleTask {
   bool IsFresh() const { return Has(kCreated | kUpdated) || !request.empty(); }
 };
 
+// Why a run has put some of its work off. If it has several reasons, the later one here counts.
+enum class Wait : std::uint8_t {
+  kNone,
+  // A deletion waits for a HeirCheck, or the trigger waits for another one's object to be deleted.
+  kOtherTriggers,
+  // No event ends the next three waits. The run is repeated as after an outage.
+  //
+  // The watch has not reported a change of the trigger that the run has read.
+  kWatch,
+  // A write is safe only once the journal has stored its marks.
+  kJournal,
+  // Only the next run can use the request of RuleOutcome::predecessor.
+  kPredecessor,
+  // A deletion waits until the rule has run for the triggers that are older than the rule.
+  kOlderTriggers,
+  // The same, and that deletion is a revocation.
+  kOlderTriggersOfRevocation,
+};
+
+inline constexpr const char* kJournalWaitMessage = "it waits for a write to the journal";
+
+// A run ends as done, waiting or failed. At most one of `wait` and `error` is set.
 struct RuleOutcome {
+  enum class Trigger : std::uint8_t {
+    // The run had a recorded request, could not read the trigger, or had no use for its absence.
+    kUnread,
+    kExists,
+    // The trigger is still stored, but the run has treated it as deleted.
+    kTerminating,
+    kDeleted,
+  };
+  enum class Progress : std::uint8_t {
+    // The run has stopped early, so `obsolete` may be incomplete.
+    kCutShort,
+    kPartial,
+    // A retry only needs to repeat the writes that were refused or put off.
+    kOnlyWritesRemain,
+    // The run has decided about every object, so a hold that is not in `held` has ended.
+    kDecidedAll,
+  };
+
+  Wait wait = Wait::kNone;
   std::optional<base::Error> error;
+  Progress progress = Progress::kPartial;
+  Trigger trigger_status = Trigger::kUnread;
   bool matched = false;
   bool has_written = false;
   // True if the run got as far as listing targets.
   bool has_listed = false;
-  // True if the run has read the trigger and found that it exists.
-  bool has_trigger = false;
-  // True if the run has treated the trigger as deleted, even if it failed afterwards.
-  bool takes_trigger_for_deleted = false;
   // True if the task's request updates the trigger itself, as opposed to a subresource.
   bool is_update = false;
-  // True if a deletion must wait until the rule has run for older triggers, which may need the
-  // object.
-  bool awaits_heirs = false;
-  // True if such a deletion is a revocation (see Downstream::is_revocable).
-  bool revocation_awaits_heirs = false;
   // Maps the UID of each object whose deletion is put off to the check that must end first.
   std::map<std::string, HeirCheck> waiting_deletions;
   // The UIDs of the objects that must be deleted before this trigger gets new ones of those names.
   std::set<std::string> awaited_deletions;
-  // True if those two are the only reasons why the run has ended with a transient error.
-  bool only_deletions_wait = false;
   // The ID of the rule that the run has chosen among RuleTask::predecessors.
   std::string predecessor;
   bool has_taken_over = false;
-  // True if the run has asked the API server to create an object, whatever the answer was.
-  bool has_tried_creation = false;
-  // True if the run has failed, but its retries get the cause kValuesReplaced.
-  bool has_replaced_values = false;
+  // The Cause bits kUnfinished and kValuesReplaced, if a retry of this run needs them.
+  unsigned retry_causes = 0;
   // The ObjectRef::Key of each object that the rule generates, but has failed to create, read or
   // take over. It is nullopt if the run has not found out what the rule generates.
   std::optional<std::set<std::string>> unwritten;
@@ -323,12 +393,6 @@ struct RuleOutcome {
   // True if the rule must later recreate an object that it deletes, such as a clone whose source is
   // missing or a binding whose role changes.
   bool must_recreate = false;
-  // The run has stopped early, so `obsolete` may be incomplete.
-  bool is_cut_short = false;
-  // True if a retry only needs to repeat the writes that were refused.
-  bool only_refusals_remain = false;
-  // The run has decided about every object, so a hold that is not in `held` has ended.
-  bool has_decided_all = false;
   // True if the generated objects stay without having been brought up to date.
   bool falls_behind = false;
   // The trigger's resourceVersion if the run has generated all random values anew, and otherwise 0.
@@ -373,6 +437,34 @@ struct RuleOutcome {
   std::vector<SourceRef> sources;
   // The source's resourceVersion when this run checked that the policy is still current, or 0.
   std::int64_t checked_source = 0;
+
+  bool is_done() const { return wait == Wait::kNone && !error; }
+  // Returns true if the run waits or has met a transient error, so that it is repeated as it was.
+  bool is_repeated() const { return wait != Wait::kNone || (error && IsTransient(*error)); }
+  bool awaits_older_triggers() const { return wait >= Wait::kOlderTriggers; }
+  // Returns true if the run waits, and the queue resumes it when that wait ends.
+  bool awaits_triggers() const { return wait == Wait::kOtherTriggers || awaits_older_triggers(); }
+  bool has_decided_all() const { return progress == Progress::kDecidedAll; }
+  bool has_trigger() const {
+    return IsAnyOf(trigger_status, Trigger::kExists, Trigger::kTerminating);
+  }
+  bool takes_trigger_for_deleted() const {
+    return IsAnyOf(trigger_status, Trigger::kTerminating, Trigger::kDeleted);
+  }
+  // Returns true if the run of `task` has shown that the trigger is gone.
+  bool IsTriggerGone(const RuleTask& task) const {
+    return takes_trigger_for_deleted() || (!has_trigger() && is_done() && task.request.empty());
+  }
+  // Returns what to log about a run that is not done. A wait that lasts is reported like an outage.
+  base::Error Problem() const {
+    if (error) return *error;
+    if (wait == Wait::kJournal) return Transient(kJournalWaitMessage);
+    if (wait == Wait::kWatch)
+      return Transient("the watch has not reported the last change of the trigger");
+    if (wait == Wait::kPredecessor)
+      return Transient("it waits for the request of " + PolicyKey::OfRule(predecessor).Describe());
+    return Transient("it waits for other triggers");
+  }
 };
 
 }  // namespace portcullis::background

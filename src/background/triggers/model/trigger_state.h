@@ -139,7 +139,7 @@ struct TriggerState {
   bool MayHoldDeletionOf(const Downstream& object) const {
     const auto hold = holds.find(object.ref.Key());
     const bool has_outlived_trigger =
-        !object.is_paired && marks.unknown_to_kyverno.contains(object.uid);
+        !object.is_paired() && marks.unknown_to_kyverno.contains(object.uid);
     return (marks.is_behind && (!object.is_confirmed || has_outlived_trigger)) ||
            (hold != holds.end() && hold->second.object.uid == object.uid &&
             hold->second.decision.action == Action::kHoldDeletion);

@@ -64,13 +64,15 @@ base::Result<void> GenerateRun::OnEvaluated() {
   WriteProduced();
   if (!has_failed || !unwritten_.empty()) out_.unwritten = unwritten_;
   if (rule_.is_volatile && !keeps_values_ && !has_kept_password_ && out_.has_written &&
-      !out_.error && refusals_.empty() && out_.awaited_deletions.empty())
+      out_.is_done() && !HasSkippedWrites() && out_.awaited_deletions.empty())
     out_.drawn_version = CreationOf(TriggerObject()).version;
   Situation situation = Described(task_.settled_causes);
   situation.result = ResultOfRun(has_failed);
   for (const base::Error& refusal : refusals_) NoteFailure(refusal);
-  if (out_.error && !has_failed && rotates_passwords_)
-    out_.has_replaced_values = HasWrittenAllRandomObjects().value_or(false);
+  if (has_put_write_off_) NoteWait(Wait::kJournal);
+  if (!out_.is_done() && !has_failed && rotates_passwords_ &&
+      HasWrittenAllRandomObjects().value_or(false))
+    out_.retry_causes |= kValuesReplaced;
   // A run that keeps its random values ignores the trigger's event, because the names of the
   // existing objects may be random too.
   if (keeps_values_ && out_.matched) situation.event = Situation::Event::kNone;
@@ -78,14 +80,15 @@ base::Result<void> GenerateRun::OnEvaluated() {
   // turned false. If they read more than the trigger, Kyverno may not act on that change.
   if (!out_.matched && !out_.findings.empty() && rule_.has_unsteady_conditions)
     may_miss_trigger_ = true;
-  PC_TRY(SettleUnwanted(situation));
-  if (!out_.awaited_deletions.empty()) {
-    out_.only_deletions_wait = !(out_.error && IsTransient(*out_.error));
-    return Transient("an earlier trigger's object of the same name is about to be deleted");
+  PC_ASSIGN(const bool is_settled, SettleUnwanted(situation));
+  if (!out_.awaited_deletions.empty()) NoteWait(Wait::kOtherTriggers);
+  if (!is_settled || !out_.awaited_deletions.empty() || situation.result == Result::kUnknown)
+    return {};
+  if (out_.is_done()) {
+    out_.progress = RuleOutcome::Progress::kDecidedAll;
+  } else if (rule_.synchronizes && !has_failed && !draws_values_ && !awaits_replacement_) {
+    out_.progress = RuleOutcome::Progress::kOnlyWritesRemain;
   }
-  out_.only_refusals_remain = rule_.synchronizes && !has_failed && !draws_values_ &&
-                              !awaits_replacement_ && situation.result != Result::kUnknown;
-  out_.has_decided_all = situation.result != Result::kUnknown && !out_.error;
   return {};
 }
 
@@ -123,7 +126,7 @@ bool GenerateRun::WouldGoWithItsRule(const Value& live) const {
   if (task_.IsOffered(id, MetadataField(live, "uid"))) return true;
   if (task_.removed_rules == nullptr || !task_.removed_rules->contains(id)) return false;
   Remnant remnant;
-  remnant.is_clone = !GenerateLabel(live, "source-uid").empty();
+  remnant.facts.is_clone = !GenerateLabel(live, "source-uid").empty();
   return FateOfRemnant(id, task_.removed_rules->at(id), remnant, view_).action == Action::kDelete;
 }
 
@@ -143,9 +146,8 @@ base::Result<void> GenerateRun::Write(const policy::ProducedObject& produced) {
         base::ErrorCode::kInvalid,
         "cannot generate " + ref.Describe() + ": the name or namespace is missing or invalid");
   if (!wanted_.insert(ref.Key()).second) return {};
-  const std::size_t refused_before = refusals_.size();
   base::Result<void> written = WriteWanted(produced, ref);
-  if (!written.ok() || refusals_.size() != refused_before) unwritten_.insert(ref.Key());
+  if (!written.ok()) unwritten_.insert(ref.Key());
   return written;
 }
 
@@ -162,14 +164,15 @@ base::Result<void> GenerateRun::WriteWanted(const policy::ProducedObject& produc
     if (known.ref.Key() == ref.Key() && known.uid != MetadataField(live, "uid"))
       out_.vanished.insert(known.uid);
   }
-  if (live.is_null()) return UnlessRefusal(Create(ref, wanted, source));
+  if (live.is_null()) return UnlessRefusal(ref, Create(ref, wanted, source));
   if (const std::string uid(MetadataField(live, "uid"));
       task_.doomed != nullptr && IsDoomedSince(*task_.doomed, uid, task_.appeared_milliseconds)) {
     out_.awaited_deletions.insert(uid);
     return {};
   }
   if (HasBorrowedRequest() && Known(live) != nullptr) return {};
-  if (LeaveToUser(ref, live, source)) {
+  if (IsTakenByUser(task_, ref, live, source)) {
+    LeaveToUser(live);
     if (Known(live) == nullptr && !only_adopts_) out_.contested.push_back(ref);
     return {};
   }
@@ -203,25 +206,37 @@ base::Result<void> GenerateRun::WriteWanted(const policy::ProducedObject& produc
   prediction_.DescribeWanted(Evidence(), Known(live), situation);
   situation.is_unknown_to_kyverno = IsUnknownToKyverno(live);
   PC_TRY(LetAccessFollow(ref, live, source, situation, wanted));
-  return UnlessRefusal(SettleWanted(situation, ref, live, wanted, source));
+  return UnlessRefusal(ref, SettleWanted(situation, ref, live, wanted, source));
 }
 
-base::Result<void> GenerateRun::UnlessRefusal(const base::Result<void>& written) {
+// If the rule has only one object, the old one must stay until its replacement exists. And a
+// recorded request must stay in the queue until all its random values are written.
+bool GenerateRun::NeedsEachWrite() const {
+  return rule_.has_one_target || (draws_values_ && !task_.request.empty());
+}
+
+base::Result<void> GenerateRun::UnlessRefusal(const ObjectRef& ref,
+                                              const base::Result<void>& written) {
   if (written.ok()) return {};
-  // In two cases a failed write fails the whole run. If the rule has only one object, the old one
-  // must stay until its replacement exists. And a recorded request must stay in the queue until all
-  // its random values are written.
-  const bool is_needed = rule_.has_one_target || (draws_values_ && !task_.request.empty());
-  if (is_needed) return written.error();
+  if (NeedsEachWrite()) return written.error();
+  unwritten_.insert(ref.Key());
   refusals_.push_back(written.error());
   return {};
 }
 
-bool GenerateRun::LeaveToUser(const ObjectRef& ref, const Value& live, const Value& source) {
-  if (!IsTakenByUser(task_, ref, live, source)) return false;
+base::Result<void> GenerateRun::AwaitJournal(const ObjectRef& ref) {
+  unwritten_.insert(ref.Key());
+  if (NeedsEachWrite()) {
+    NoteWait(Wait::kJournal);
+  } else {
+    has_put_write_off_ = true;
+  }
+  return {};
+}
+
+void GenerateRun::LeaveToUser(const Value& live) {
   if (OwnerOf(live) == owner_) out_.applied.emplace(MetadataField(live, "uid"));
   is_kept_for_user_ = true;
-  return true;
 }
 
 base::Result<void> GenerateRun::Create(const ObjectRef& ref, const Value& wanted,
@@ -231,7 +246,7 @@ base::Result<void> GenerateRun::Create(const ObjectRef& ref, const Value& wanted
   missing_.insert(ref.Key());
   if (only_adopts_) return {};
   if (keeps_values_ && !has_existed &&
-      !MayAdd({.ref = ref, .uid = {}, .is_clone = !source.is_null()})) {
+      !MayAdd({.ref = ref, .uid = {}, .was_clone = !source.is_null()})) {
     PC_TRY(EvaluateAgain());
     if (rule_.reads_clock || (*results_)[ref.Key()].second.is_null())
       skipped_.insert(ref.resource->name());
@@ -245,7 +260,8 @@ base::Result<void> GenerateRun::Create(const ObjectRef& ref, const Value& wanted
 
 base::Result<void> GenerateRun::Store(const ObjectRef& ref, const Value& wanted,
                                       const Value& source, bool has_existed) {
-  out_.has_tried_creation = true;
+  if (rule_.synchronizes && rule_.is_volatile && !rule_.has_one_target)
+    out_.retry_causes |= kUnfinished;
   base::Result<Value> created = writer_.Create(ref, wanted, {.applies = rule_.applies}, arena_);
   if (!created.ok() && IsTransient(created.error())) out_.maybe_created.insert(ref.Key());
   if (!created.ok())
@@ -276,7 +292,9 @@ base::Result<bool> GenerateRun::DeleteForNewRole(const ObjectRef& ref, const Val
   // After a crash, nothing else would tell the next leader that the rule applies to this trigger.
   if (!Has(kExisting | kOnceCreated) && task_.request.empty() && task_.state.request.empty())
     out_.must_recreate = true;
-  PC_TRY(AwaitMarks(!out_.must_recreate || task_.state.marks.must_recreate));
+  // This counts as a failure, so that users learn that the old role is still granted.
+  if (LacksMarks(!out_.must_recreate || task_.state.marks.must_recreate))
+    return Transient(kJournalWaitMessage);
   PC_TRY(CheckPolicyIsCurrent());
   const controllers::IntendedWrite write{controllers::WriteType::kGenerated, ref.Describe(),
                                          ContentHash(wanted),
@@ -314,7 +332,7 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
     // The hold is stored first, because the object looks unedited after the next write.
     if (decision.action == Action::kHoldUpdate) {
       out_.held_updates[object.uid] = HoldAfter(task_, decision, live, source);
-      PC_TRY(AwaitMarks(task_.state.marks.held_updates.contains(object.uid)));
+      if (LacksMarks(task_.state.marks.held_updates.contains(object.uid))) return AwaitJournal(ref);
       out_.held_updates.erase(object.uid);
     }
     PC_ASSIGN(live, RestoreLabels(situation, decision, ref, live, wanted));
@@ -339,7 +357,7 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
   Synchronized result{false, live};
   switch (decision.action) {
     case Action::kRelabel: {
-      PC_TRY(MarkTakeover(live, situation.keeps_edits || rule_.is_volatile));
+      if (!MarkTakeover(live, situation.keeps_edits || rule_.is_volatile)) return AwaitJournal(ref);
       // If the response to the update is lost, the object must still be deleted with this trigger
       // later.
       out_.maybe_created.insert(ref.Key());
@@ -434,18 +452,17 @@ base::Result<doc::Value> GenerateRun::RestoreLabels(const Situation& situation,
                         {.reason = "it has lost the labels of its rule"}, arena_);
 }
 
-base::Result<void> GenerateRun::AwaitMarks(bool are_known) const {
-  if (!task_.stores_marks || (are_known && task_.state.unsaved_marks.empty())) return {};
-  return Transient("it waits for a write to the journal");
+bool GenerateRun::LacksMarks(bool are_known) const {
+  return task_.stores_marks && !(are_known && task_.state.unsaved_marks.empty());
 }
 
-base::Result<void> GenerateRun::MarkTakeover(const Value& live, bool keeps_edits) {
+bool GenerateRun::MarkTakeover(const Value& live, bool keeps_edits) {
   const std::string uid(MetadataField(live, "uid"));
   const SyncMarks& marks = task_.state.marks;
   const UpdateHold* hold = task_.StoredHoldOf(uid);
   if (hold != nullptr) out_.held_updates[uid] = *hold;
   if (!prediction_.HoldsUnfollowedObjects())
-    return hold == nullptr ? base::Result<void>() : AwaitMarks(marks.held_updates.contains(uid));
+    return hold == nullptr || !LacksMarks(marks.held_updates.contains(uid));
   // Only the fields of other writers count as edits, because this rule may generate more fields
   // than the previous one.
   if (hold == nullptr && keeps_edits && CanBeEdited(live, /*wanted=*/live, ObjectPart::kBody))
@@ -456,9 +473,9 @@ base::Result<void> GenerateRun::MarkTakeover(const Value& live, bool keeps_edits
       !WouldGoWithItsRule(live) && prediction_.LosesTakenOver(Evidence());
   out_.unknown_to_kyverno[uid] = is_unknown_to_kyverno;
   out_.wants_takeover = true;
-  return AwaitMarks(marks.needs_comparison &&
-                    (!is_unknown_to_kyverno || marks.unknown_to_kyverno.contains(uid)) &&
-                    (!out_.held_updates.contains(uid) || marks.held_updates.contains(uid)));
+  return !LacksMarks(marks.needs_comparison &&
+                     (!is_unknown_to_kyverno || marks.unknown_to_kyverno.contains(uid)) &&
+                     (!out_.held_updates.contains(uid) || marks.held_updates.contains(uid)));
 }
 
 doc::Value GenerateRun::ForAnotherTrigger(const ObjectRef& ref, const Value& relabelled) {

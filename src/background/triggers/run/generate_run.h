@@ -6,7 +6,7 @@
 // - The *wanted* objects are those that the rule generates now. They are created or updated.
 // - The *unwanted* objects were generated earlier, but are not now. They may be deleted.
 //
-// For each object that exists, it fills in a Situation, asks Decide what to do, and does that. The
+// For each object that exists, it gathers the facts, asks a pure function what to do, and acts. The
 // answer can be to *hold* the change, which leaves it to the user because Kyverno would not make
 // it. A run blocks on the API server, so start it from a job.
 //
@@ -21,6 +21,8 @@
 #include <vector>
 
 #include "background/cluster/definitions.h"
+#include "background/triggers/model/deletion_decision.h"
+#include "background/triggers/model/irreplaceable.h"
 #include "background/triggers/model/rule_lookups.h"
 #include "background/triggers/run/downstream_calls.h"
 #include "background/triggers/run/name_ownership.h"
@@ -72,11 +74,15 @@ class GenerateRun final : public RuleEvaluation {
   NameOwnership Names() const;
   base::Result<void> Write(const policy::ProducedObject& produced) override;
   base::Result<void> WriteWanted(const policy::ProducedObject& produced, const ObjectRef& ref);
-  // Adds a failed write to `refusals_` if unwanted objects may still be deleted. Otherwise it
-  // returns the error, which fails the run.
-  base::Result<void> UnlessRefusal(const base::Result<void>& written);
-  // Returns true, and notes the fact, if a user has made the object theirs by applying a manifest.
-  bool LeaveToUser(const ObjectRef& ref, const Value& live, const Value& source = {});
+  // Returns whether a write that fails or waits keeps the run from deleting unwanted objects.
+  bool NeedsEachWrite() const;
+  // Adds a failed write to `refusals_`, or returns its error if the run needs the write.
+  base::Result<void> UnlessRefusal(const ObjectRef& ref, const base::Result<void>& written);
+  // Puts the write of a wanted object off until the journal has stored its marks.
+  base::Result<void> AwaitJournal(const ObjectRef& ref);
+  bool HasSkippedWrites() const { return !refusals_.empty() || has_put_write_off_; }
+  // Notes that a user has made the object theirs by applying a manifest.
+  void LeaveToUser(const Value& live);
   // Calls Store for a missing object, unless this run must not create it.
   base::Result<void> Create(const ObjectRef& ref, const Value& wanted, const Value& source);
   // Creates the object and adds it to the outcome. `has_existed` says that it replaces a deleted
@@ -97,13 +103,13 @@ class GenerateRun final : public RuleEvaluation {
   // overwritten anyway. Returns the object as it is stored afterwards.
   base::Result<Value> RestoreLabels(const Situation& situation, const Decision& decision,
                                     const ObjectRef& ref, const Value& live, const Value& wanted);
-  // *Marks* are facts, such as holds, that are stored for the next leader. Call this before a write
-  // that is safe only once its marks are stored. Until then it returns a transient error, so the
-  // run is retried. Pass false for `are_known` if this run has only just asked for the marks.
-  base::Result<void> AwaitMarks(bool are_known) const;
+  // *Marks* are facts, such as holds, that are stored for the next leader. Some writes are safe
+  // only once this returns false. Pass false for `are_known` if this run has only just asked for
+  // them.
+  bool LacksMarks(bool are_known) const;
   // Taking `live` over rewrites its labels, after which managedFields no longer show a user's edit.
-  // This records such facts as marks first, and returns a transient error until they are stored.
-  base::Result<void> MarkTakeover(const Value& live, bool keeps_edits);
+  // This records such facts as marks first, and returns false until they are stored.
+  bool MarkTakeover(const Value& live, bool keeps_edits);
   // Prepares an object whose labels are about to name another trigger. A rule with random values
   // keeps the content of its objects, but an RBAC object must not keep the access of its former
   // trigger. Unless its update is held, it gets the annotation that makes the next run overwrite
@@ -154,8 +160,6 @@ class GenerateRun final : public RuleEvaluation {
   base::Result<void> OnTriggerDeleted(const ObjectRef& trigger, const Value& stored) override;
   // Fills in `trigger_definition_`.
   base::Result<void> ReadTriggerDefinition(const ApiResource& resource);
-  // Returns whether the object must stay because its trigger has gone with its CRD.
-  bool OutlivesTriggerDefinition(const ObjectRef& ref, const Value& live) const;
   // Returns the result of the evaluation as Decide needs it for the objects that the rule no longer
   // generates, such as kNoMatch if the trigger has stopped matching. Returns kUnknown if the run
   // proves nothing about them, for example after an error.
@@ -166,35 +170,36 @@ class GenerateRun final : public RuleEvaluation {
   // Reads the trigger again, and fails if it was edited during the run.
   base::Result<void> CheckTriggerIsCurrent();
   // Calls SettleObject for each unwanted object. `of_run` has the facts that they all share.
-  base::Result<void> SettleUnwanted(const Situation& of_run);
-  // Returns whether a failed write may have been the replacement for an unwanted object.
-  bool MayBeReplacedByRefused() const;
+  // Returns false if one of them must wait.
+  base::Result<bool> SettleUnwanted(const Situation& of_run);
   // Reads one unwanted object, decides about it, and carries out the decision.
-  base::Result<void> SettleObject(Situation of_run, const Downstream& known);
-  // Returns whether the object is irreplaceable, and this run has no cause that may delete it.
-  bool MustKeep(Downstream known, const Value& live) const;
+  base::Result<Wait> SettleObject(const Situation& of_run, const Downstream& known);
+  // Returns the facts about the object that cost no further call or evaluation.
+  UnwantedObject Gather(const Situation& of_run, const Downstream& known, const Value& live) const;
+  // Adds the other facts to `object`.
+  base::Result<void> GatherByReading(const Downstream& known, const Value& live,
+                                     UnwantedObject& object);
+  // Returns whether a recorded update of the trigger proves that it has made the object unwanted.
+  bool IsDroppedByRequest(const Downstream& known) const {
+    return update_.Drops(known.ref) && !may_miss_trigger_;
+  }
+  // The kind of rule is checked too, because a manifest can remove the label that marks a clone.
+  bool WasClone(const Downstream& known) const {
+    return known.was_clone || (rule_.has_sources && !rule_.is_cel() && !rule_.has_loops);
+  }
+  bool IsIrreplaceableNow(const Downstream& known, bool has_passwords) const {
+    return IsIrreplaceable(known, has_passwords && !task_.FactsOf(known).is_clone);
+  }
   // Returns whether the rule may still want the object, and has only drawn another name for it.
   bool MayHaveOtherName(const Downstream& known) const;
   // Records a hold for a user's edit that must be kept if the rule generates the object again.
   void NoteIfEdited(const Downstream& known, const Value& live);
+  base::Result<Wait> CarryOut(const Treatment& treatment, const Downstream& known,
+                              const Value& live);
   // Records why an unwanted object stays, for `portcullis triggers list`.
-  void NoteIfLeft(const Situation& situation, const Decision& decision, const Downstream& known,
-                  bool may_have_other_name);
-  // Handles an unwanted object that looks like a user's copy of a generated one. If the rule would
-  // delete the object were it an original, this records that it stays, so that a wrong guess about
-  // its creator is never silent.
-  void NoteApparentCopy(Situation situation, const Downstream& known, const Value& live,
-                        bool may_have_other_name);
-  // Returns whether only a change of the trigger can explain why the rule no longer generates this
-  // RBAC object, although no event has reported such a change.
-  bool IsRevokedWithoutEvent(const Situation& situation, const Downstream& known,
-                             const Value& live) const;
-  // Returns true if the trigger of an RBAC object has stopped matching the same conditions under
-  // which the rule last generated the object. No edit of the rule can then be the cause.
-  bool IsRevokedByTrigger(const Situation& situation, const Downstream& known) const;
-  // Returns whether the rule has read a Namespace that changed after the object was last written.
-  bool HasNewerNamespace(const Value& downstream) const;
-  base::Result<void> CarryOut(const Decision& decision, const Downstream& known, const Value& live);
+  void NoteListed(const Downstream& known, Reason reason);
+  // Deletes the object or hands it over, after checking that the cause still holds.
+  base::Result<Wait> Remove(const Treatment& treatment, const Downstream& known, const Value& live);
 
   // The rule and trigger of this run.
   const Owner owner_;
@@ -208,6 +213,8 @@ class GenerateRun final : public RuleEvaluation {
   std::set<std::string> unwritten_;
   // The writes that have failed. Unlike a failed read, they leave `wanted_` complete.
   std::vector<base::Error> refusals_;
+  // A write that the run does not need waits for the journal.
+  bool has_put_write_off_ = false;
   // An unwanted object stays, because the write of its replacement has failed.
   bool awaits_replacement_ = false;
   // This run has checked that the stored policy is the one that it evaluates.
@@ -243,9 +250,6 @@ class GenerateRun final : public RuleEvaluation {
   // The ApiResource::name of each missing object that the run has not created, and whose name may
   // be random or contain the time.
   std::multiset<std::string> skipped_;
-  // The trigger is gone, so an object may be deleted only if a leader saw it while the trigger
-  // existed.
-  bool needs_pairing_ = false;
   // The CRD of a deleted trigger. It is nullopt if the trigger exists, or its kind has no CRD.
   std::optional<Definition> trigger_definition_;
 };

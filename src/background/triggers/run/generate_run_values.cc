@@ -50,10 +50,10 @@ bool GenerateRun::MayAdd(const Downstream& missing) const {
   // A recreated policy treats its old Secrets as irreplaceable, even if it only uses the time.
   const bool has_returned = Has(kIntroduced);
   const auto is_irreplaceable = [&](const Downstream& one) {
-    return IsIrreplaceable(one, rule_.is_random || has_returned);
+    return IsIrreplaceableNow(one, rule_.is_random || has_returned);
   };
   const auto has_stayed = [&](const Downstream& one) {
-    return is_irreplaceable(one) || one.is_clone;
+    return is_irreplaceable(one) || task_.FactsOf(one).is_clone;
   };
   const bool has_kept = std::ranges::any_of(downstreams(), is_irreplaceable);
   if (has_kept && std::ranges::all_of(downstreams(), has_stayed))

@@ -59,7 +59,7 @@ class MutateExistingRun final : public RuleEvaluation {
 
   base::Result<void> OnEvaluated() override {
     for (const Downstream& target : task_.mutated) mutated_.insert(target.uid);
-    out_.has_decided_all = Has(kExisting) && !out_.error;
+    if (Has(kExisting) && !out_.error) out_.progress = RuleOutcome::Progress::kDecidedAll;
     if (out_.error && answer_.produced.empty() && LacksTargetOfDeletion())
       out_.why_discarded = "its object is gone";
     if (rule_.mutates_trigger && answer_.mutated && !out_.error)

@@ -79,9 +79,9 @@ std::string DetailOfCopy() {
          std::string(Explain(Reason::kIsCopy));
 }
 
-std::string DetailOfLeftover(const Downstream& object) {
+std::string DetailOfLeftover(bool is_copy) {
   std::string detail = "its rule was removed, and no rule has taken it over";
-  if (object.is_copy) detail.append("; it is kept, because ").append(Explain(Reason::kIsCopy));
+  if (is_copy) detail.append("; it is kept, because ").append(Explain(Reason::kIsCopy));
   return detail;
 }
 

@@ -34,7 +34,7 @@ void ListUnclaimed(const std::string& rule, const Downstream& object, bool has_p
 // Returns why an object stays that its rule would delete if the object did not look like a copy.
 std::string DetailOfCopy();
 // Returns why an object stays although its rule was removed.
-std::string DetailOfLeftover(const Downstream& object);
+std::string DetailOfLeftover(bool is_copy);
 // Adds an entry to `out` for a generated object that is kept because a user has edited it or
 // applied a manifest over it. `rule` is the ID of the object's rule.
 void ListApplied(const std::string& rule, const ObjectRef& object, Backlog& out);

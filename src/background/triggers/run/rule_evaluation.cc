@@ -54,12 +54,13 @@ base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& ob
     out_.falls_behind = !downstreams().empty() && !GenerateLabel(object, "policy-name").empty();
   }
   PC_ASSIGN(const bool is_known, Evaluate(trigger, object));
+  if (out_.wait != Wait::kNone) return {};
   out_.unpairs = is_exempt_ || (is_excepted_ && rule_.exceptions_digest != 0);
   if (is_excepted_ && !out_.matched && task_.request.empty()) leave_all();
   if (!is_known) return {};
   PC_TRY(OnEvaluated());
   if (task_.request.empty() && !downstreams().empty() && !out_.has_written &&
-      (is_excepted_ || !out_.matched))
+      out_.wait == Wait::kNone && (is_excepted_ || !out_.matched))
     out_.falls_behind = true;
   return {};
 }
@@ -212,7 +213,8 @@ base::Result<void> RuleEvaluation::ChoosePredecessor(const Value& object) {
   if (chosen == nullptr) chosen = UndisputedPredecessor(rule_, task_.predecessors);
   if (chosen == nullptr) return {};
   out_.predecessor = chosen->rule;
-  return Transient("it waits for the request of " + PolicyKey::OfRule(chosen->rule).Describe());
+  NoteWait(Wait::kPredecessor);
+  return {};
 }
 
 base::Result<bool> RuleEvaluation::Evaluate(const ObjectRef& trigger, const Value& object) {
@@ -220,7 +222,7 @@ base::Result<bool> RuleEvaluation::Evaluate(const ObjectRef& trigger, const Valu
   if (!task_.predecessors.empty()) {
     PC_TRY(ChoosePredecessor(object));
     // No predecessor's request fits, so only generateExisting can still make the rule apply.
-    if (!Has(kExisting) || out_.error) return false;
+    if (!Has(kExisting) || !out_.is_done()) return false;
     out_.matched = is_excepted_ = false;
   }
   if (const std::string& recorded = task_.request.empty() ? task_.state.request : task_.request;

@@ -9,6 +9,7 @@
 // Some members ask what Kyverno would have done. During a migration, the controllers leave a change
 // to the user if Kyverno would not have made it (docs/holds.md).
 
+#include <algorithm>
 #include <memory>
 #include <set>
 #include <string>
@@ -104,6 +105,7 @@ class RuleEvaluation {
   // Sets the run's error. Only a transient error replaces an earlier one, as it is retried for
   // longer.
   void NoteFailure(const base::Error& error);
+  void NoteWait(Wait wait) { out_.wait = std::max(out_.wait, wait); }
   // Notes in `out_` that the run has written `object`.
   void Written(const doc::Value& object);
 
@@ -141,8 +143,8 @@ class RuleEvaluation {
   // *predecessors*: rules that this one may replace, as when policies are merged. The first choice
   // is one whose objects this rule generates too, and the fallback is UndisputedPredecessor.
   //
-  // Only a retry can use the chosen request, so a choice is noted in `out_` and ends the run with a
-  // transient error. Without a choice, there is no error. If two first choices have conflicting
+  // Only a retry can use the chosen request, so a choice is noted in `out_` and makes the run
+  // wait. If two first choices have conflicting
   // requests, the error is kDuplicate.
   base::Result<void> ChoosePredecessor(const doc::Value& object);
   // Evaluates the rule with the predecessor's request. Returns the ObjectRef::Key of each generated

@@ -38,7 +38,7 @@ bool ReadSettings(const Value& policy, const std::string& id, RuleRecord& record
     if (rule.id != id) continue;
     record.deletes = rule.synchronizes && !rule.orphans;
     record.clones_list = rule.clones_list;
-    // HasPasswords reads this digest. It is filled in here, because the rule may have generated
+    // MayBePassword reads this digest. It is filled in here, because the rule may have generated
     // passwords and been removed before any leader stored it.
     if (record.content_digest == 0 && rule.is_random) record.content_digest = rule.content_digest;
     // The clones of a `clone` rule stay when the rule is removed. So `deletes` is cleared, and the
@@ -87,8 +87,8 @@ Situation AfterRemoval(const std::string& id, const RuleRecord& record, const Re
                                   : Situation::Form::kOneObject;
   out.upkeep = record.deletes ? Situation::Upkeep::kRemoved : Situation::Upkeep::kNone;
   out.result = Situation::Result::kNoMatch;
-  out.source = remnant.is_clone ? Situation::Source::kPresent : Situation::Source::kNone;
-  out.owner = remnant.is_source ? Situation::Owner::kSource : Situation::Owner::kOwn;
+  out.source = remnant.facts.is_clone ? Situation::Source::kPresent : Situation::Source::kNone;
+  out.owner = remnant.facts.is_source ? Situation::Owner::kSource : Situation::Owner::kOwn;
   out.history = remnant.is_held && is_cel ? Situation::History::kDeletionHeld
                                           : Situation::History::kGraceOver;
   out.is_unknown_to_kyverno = remnant.is_unknown_to_kyverno;
@@ -113,11 +113,11 @@ base::Result<void> SettleRemnant(const Writer& writer, const std::string& id,
   if (at_most.action == Action::kHoldDeletion && writer.log != nullptr)
     Announce(*writer.log, PolicyKey::OfRule(id).Describe(), {{ref, known.uid}, at_most});
   if (at_most.action != Action::kDelete || known.is_applied || known.is_left_for_successor ||
-      IsIrreplaceable(known, HasPasswords(record)))
+      IsIrreplaceable(known, known.MayBePassword(record)))
     return {};
   if (!known.is_confirmed && !CountsAsOriginal(*ref.resource, object)) {
     situation.owner = Situation::Owner::kCopy;
-  } else if (!known.is_paired) {
+  } else if (!known.is_paired()) {
     PC_ASSIGN(
         const std::optional<ObjectRef> trigger,
         LocateTrigger(writer.client, {ref, {}}, std::string(GenerateLabel(object, "trigger-uid"))));
@@ -194,11 +194,12 @@ base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, cons
   return std::optional(std::move(record));
 }
 
-Remnant Remnant::Of(const Downstream& object, const TriggerState& state, const RuleRecord& record) {
+Remnant Remnant::Of(const Downstream& object, const ObjectFacts& facts, const TriggerState& state,
+                    const RuleRecord& record) {
   // Copies, and objects over which a user has applied a manifest, stay in any case. So they have no
   // deletion to hold.
-  const bool can_go = !object.is_copy && !state.marks.applied.contains(object.uid);
-  Remnant out{object, can_go && state.MayHoldDeletionOf(object)};
+  const bool can_go = !facts.is_copy && !state.marks.applied.contains(object.uid);
+  Remnant out{object, facts, can_go && state.MayHoldDeletionOf(object)};
   out.is_applied = object.is_applied || state.marks.applied.contains(object.uid);
   out.is_unknown_to_kyverno = can_go && (object.is_unknown_to_kyverno || record.lacks_marks ||
                                          state.marks.unknown_to_kyverno.contains(object.uid));
@@ -245,7 +246,7 @@ base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
       const auto seen = known.find(std::string(MetadataField(object, "uid")));
       Remnant remnant = seen == known.end() ? Remnant() : seen->second;
       remnant.ref = ObjectRef::Of(resource, object);
-      remnant.is_clone = !GenerateLabel(object, "source-uid").empty();
+      remnant.facts.is_clone = !GenerateLabel(object, "source-uid").empty();
       remnant.is_applied = had_grace_period ? remnant.is_applied || IsAppliedByOthers(object)
                                             : HasOwnContent(remnant.ref, object);
       remnant.is_unknown_to_kyverno =

@@ -19,7 +19,7 @@
 #include "background/evaluator.h"
 #include "background/triggers/model/checkpoint.h"
 #include "background/triggers/model/downstream.h"
-#include "background/triggers/model/trigger_state.h"
+#include "background/triggers/model/rule_task.h"
 
 namespace portcullis::background {
 
@@ -50,17 +50,20 @@ base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, cons
 
 // A generated object whose rule has been removed.
 struct Remnant : Downstream {
+  ObjectFacts facts = {};
   // The object's deletion was already *held*: left to the user, because Kyverno might keep it.
   bool is_held = false;
   // The object must stay, because another rule may generate it but could not be evaluated for it.
   bool is_left_for_successor = false;
 
-  static Remnant Of(const Downstream& object, const TriggerState& state, const RuleRecord& record);
+  static Remnant Of(const Downstream& object, const ObjectFacts& facts, const TriggerState& state,
+                    const RuleRecord& record);
+  // Returns whether the object counts as a password if it is a Secret. The rule's record does not
+  // tell random values from times.
+  bool MayBePassword(const RuleRecord& record) const {
+    return record.content_digest != 0 && !facts.is_clone;
+  }
 };
-
-// Returns whether the Secrets of a removed rule count as passwords. The record does not tell random
-// values from times.
-inline bool HasPasswords(const RuleRecord& record) { return record.content_digest != 0; }
 
 // Returns whether the object will be deleted, held or left after the grace period. DeleteWithRule
 // may still find a reason to keep the object, for example that it is irreplaceable.

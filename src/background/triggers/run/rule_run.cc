@@ -20,22 +20,26 @@ RuleOutcome RunRule(Writer writer, const PolicyView& view, const RuleTask& task,
                     const ObjectRef& trigger, const std::string& uid, const Value& object) {
   writer.tenant = task.rule->policy->info->ns;
   RuleOutcome out;
+  if (!object.is_null()) out.trigger_status = RuleOutcome::Trigger::kExists;
   const RuleEvaluation::Inputs inputs{writer, view, task, uid, out};
   const auto run = task.rule->generates ? NewGenerateRun(inputs) : NewMutateExistingRun(inputs);
   if (const base::Result<void> ended = run->Run(trigger, object); !ended.ok()) {
     out.error = ended.error();
-    out.is_cut_short = true;
+    if (!out.has_decided_all()) out.progress = RuleOutcome::Progress::kCutShort;
   }
   for (Downstream& generated : out.objects) {
     generated.confirmed_incarnation = task.migration.incarnation;
     generated.confirmed_digest = task.rule->digest;
     generated.confirmed_conditions = task.rule->conditions_digest;
   }
-  out.has_trigger = !object.is_null();
+  // A lasting error comes again after the wait. A transient one ends the wait with an early retry,
+  // unless a search among older triggers must start.
+  if (out.error && IsTransient(*out.error) && !out.awaits_older_triggers()) out.wait = Wait::kNone;
+  if (out.wait != Wait::kNone) out.error.reset();
+  if (out.is_repeated()) out.findings.clear();
   if (!out.error) return out;
-  out.is_cut_short = out.is_cut_short || IsTransient(*out.error);
   out.error->message = base::Shortened(run->Masked(out.error->message), 4096);
-  out.findings.resize(std::min<std::size_t>(out.findings.size(), IsTransient(*out.error) ? 0 : 1));
+  out.findings.resize(std::min<std::size_t>(out.findings.size(), 1));
   for (Finding& finding : out.findings) {
     finding.outcome = Outcome::kError;
     finding.message = out.error->message;
@@ -59,7 +63,7 @@ SyncMarks MarksAfter(const TriggerState& state, const RuleTask& task, const Rule
     if (object.synced.is_known()) out.held_updates.erase(object.uid);
     if (!prediction.NeedsEvidence()) out.unknown_to_kyverno.erase(object.uid);
   }
-  if (outcome.has_decided_all) {
+  if (outcome.has_decided_all()) {
     std::erase_if(out.held_updates, [&](const auto& item) {
       const bool is_passing =
           state.passing_holds.contains(item.first) && !outcome.contested.empty();
@@ -71,15 +75,13 @@ SyncMarks MarksAfter(const TriggerState& state, const RuleTask& task, const Rule
   const auto is_uncompared = [&](const Downstream& object) {
     return !object.synced.is_known() && !out.held_updates.contains(object.uid);
   };
-  const bool is_trigger_gone = outcome.takes_trigger_for_deleted ||
-                               (!outcome.has_trigger && !outcome.error && task.request.empty());
-  if (!is_trigger_gone) {
-    const bool has_compared_all = (outcome.has_decided_all && outcome.matched) ||
+  if (!outcome.IsTriggerGone(task)) {
+    const bool has_compared_all = (outcome.has_decided_all() && outcome.matched) ||
                                   std::ranges::none_of(state.objects, is_uncompared);
     out.needs_comparison =
         outcome.wants_takeover || (task.migration.needs_comparison && !has_compared_all);
   }
-  out.is_behind = (out.is_behind && !outcome.has_decided_all) || out.needs_comparison ||
+  out.is_behind = (out.is_behind && !outcome.has_decided_all()) || out.needs_comparison ||
                   !out.held_updates.empty() || !outcome.held.empty() ||
                   prediction.FallsBehind(outcome);
   return out;
