@@ -20,7 +20,7 @@ jobs:
           - {name: shuffled scenarios, cache: cluster, command: PORTCULLIS_ORDER=$PORTCULLIS_SEED ./dev e2e}
           - {name: faults and workloads, cache: cluster, command: ./dev e2e chaos:--seed=$PORTCULLIS_SEED controller_chaos:--seed=$PORTCULLIS_SEED lifecycle:--seed=$PORTCULLIS_SEED}
           - {name: chart values for the library, cache: cluster, command: ./dev e2e requirements:--library=$PORTCULLIS_SEED}
-          - {name: the controllers' simulation, cache: cluster, command: ./dev test other/ctest && build/release/bin/controller_simulator 2500 $PORTCULLIS_SEED && build/release/bin/controller_simulator --teams 2500 $PORTCULLIS_SEED && build/release/bin/controller_simulator --changes 2000 $PORTCULLIS_SEED && build/release/bin/controller_simulator --tenants 1000 $PORTCULLIS_SEED && build/release/bin/controller_simulator --callers 1000 $PORTCULLIS_SEED && build/release/bin/controller_simulator --members 500 $PORTCULLIS_SEED && build/release/bin/controller_simulator --namespaces 500 $PORTCULLIS_SEED && build/release/bin/controller_simulator --shares 2000 $PORTCULLIS_SEED}
+          - {name: the controllers' simulation, cache: cluster, command: ./dev test other/ctest && tests/simulation/explore $PORTCULLIS_SEED}
           - {name: fuzzers, cache: fuzz, command: ./dev fuzz all 300}
     uses: ./.github/workflows/ci.yml
     with:

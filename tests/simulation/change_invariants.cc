@@ -52,8 +52,9 @@ class ChangeJudge {
         continue;
       if (is_listed(BacklogState::kUnclaimed) && LooksLikeCopy(object)) continue;
       if (apps_.at(TriggerUidOf(object)).deleted == 0) {
-        CheckFollows(key, object);
-      } else if (!is_listed(BacklogState::kUnclaimed) || !MayOutliveTrigger(object)) {
+        CheckFollows(key, object, listing);
+      } else if (!is_listed(BacklogState::kUnclaimed) ||
+                 !(MayOutliveTrigger(object) || HasPassedToDeletedHeir(object))) {
         verdict.Break(14, key + " outlives its trigger");
       }
     }
@@ -79,6 +80,7 @@ class ChangeJudge {
   struct Generated {
     std::uint64_t created = 0;
     std::uint64_t labelled = 0;  // when it got its present policy and trigger
+    std::int64_t labelled_version = 0;
   };
 
   static bool IsShared(const Value& object) {
@@ -91,7 +93,7 @@ class ChangeJudge {
       policy_writes_.insert(write.time);
       policy_versions_[name] = write.version;
       deleted_policies_.erase(name);
-      if (write.after.is_null()) deleted_policies_.insert(name);
+      if (write.after.is_null()) deleted_policies_[name] = write.time;
       if (write.resource->plural == "clusterpolicies") classic_policies_.insert(name);
     }
     if (write.resource->plural == "deployments") return SeeApp(write);
@@ -101,13 +103,16 @@ class ChangeJudge {
     if (write.before.is_null()) object.created = write.time;
     lost_.erase({std::string(MetadataField(write.after, "namespace")), RuleOf(write.after)});
     if (PolicyOf(write.before) != PolicyOf(write.after) ||
-        TriggerUidOf(write.before) != TriggerUidOf(write.after))
+        TriggerUidOf(write.before) != TriggerUidOf(write.after)) {
       object.labelled = write.time;
+      object.labelled_version = write.version;
+    }
     App& app = apps_.at(TriggerUidOf(write.after));
     app.has_owner = app.has_owner || RuleOf(write.after) == "owner";
     CheckUser(write);
     if (write.before.is_null()) return;
-    if (PolicyOf(write.after) == kRivalPolicy && PolicyOf(write.before) != kRivalPolicy)
+    if (PolicyOf(write.after) == kRivalPolicy && PolicyOf(write.before) != kRivalPolicy &&
+        !IsLeftoverForTenant(write))
       verdict.Break(12, write.Key() + " passes to a tenant's policy");
     if (RuleOf(write.after) == "password" && ChangesData(write))
       verdict.Break(3, write.Key() + " has got a new password");
@@ -147,15 +152,16 @@ class ChangeJudge {
       return verdict.Break(12, write.Key() + " is deleted, although its trigger still wants it");
     const ChangeActor::Period change = actor_.LastChangeOf(RuleOf(object));
     constexpr std::uint64_t kMinute = 60'000;
-    const bool is_wanted = IsShared(object) && std::ranges::any_of(apps_, [&](const auto& item) {
-                             const App& other = item.second;
-                             return other.ns == trigger.ns && other.deleted == 0 &&
-                                    (other.created_version < trigger.deleted_version ||
-                                     other.created + kMinute <= write.time) &&
-                                    !(other.created < objects_.at(UidOf(object)).created &&
-                                      MayLack(other, RuleOf(object)));
-                           });
-    if (!is_wanted) return;
+    std::vector<const App*> wanting;
+    for (const auto& [uid, other] : apps_) {
+      const bool is_in_time =
+          other.created_version < trigger.deleted_version || other.created + kMinute <= write.time;
+      const bool is_excused =
+          other.created < objects_.at(UidOf(object)).created && MayLack(other, RuleOf(object));
+      if (other.ns == trigger.ns && other.deleted == 0 && is_in_time && !is_excused)
+        wanting.push_back(&other);
+    }
+    if (!IsShared(object) || wanting.empty()) return;
     lost_.emplace(trigger.ns, RuleOf(object));
     const bool awaits_takeover = PolicyOf(object) != actor_.PolicyFor(RuleOf(object)).name &&
                                  !deleted_policies_.contains(PolicyOf(object));
@@ -164,11 +170,38 @@ class ChangeJudge {
     const bool was_removed_first =
         !policy_versions_.contains(successor) ||
         policy_versions_.at(successor) > policy_versions_.at(PolicyOf(object));
+    const bool is_binding = object.StringAt("kind") == "RoleBinding";
+    const bool has_gone_before =
+        is_binding && gone_in_split_.contains({trigger.ns, RuleOf(object)});
+    const auto is_older = [&](const App* other) { return other->created < change.to; };
+    if (is_in_split && is_binding) gone_in_split_.emplace(trigger.ns, RuleOf(object));
     if (!verdict.Allow("deleted at once: a binding's trigger went in the middle of a split",
-                       is_in_split && object.StringAt("kind") == "RoleBinding") &&
+                       is_in_split && is_binding) &&
         !verdict.Allow("deleted at once: it left its policy before the new one was applied",
-                       is_in_split && was_removed_first))
+                       is_in_split && was_removed_first) &&
+        !verdict.Recognise(KnownOutcome::kBindingAfterSplit,
+                           has_gone_before && std::ranges::all_of(wanting, is_older)))
       verdict.Break(12, write.Key() + " is deleted, although another trigger still wants it");
+  }
+
+  // Under the prediction, a tenant's rule overwrites what a removed rule has left without a
+  // trigger.
+  bool IsLeftoverForTenant(const Write& write) {
+    const auto removed = deleted_policies_.find(PolicyOf(write.before));
+    return verdict.Recognise(KnownOutcome::kLeftoverForTenant,
+                             settings_.kyverno_compat && removed != deleted_policies_.end() &&
+                                 removed->second + kGracePeriod <= write.time &&
+                                 apps_.at(TriggerUidOf(write.before)).deleted != 0);
+  }
+
+  bool HasPassedToDeletedHeir(const Value& object) {
+    const Generated& known = objects_.at(UidOf(object));
+    const std::uint64_t deleted = apps_.at(TriggerUidOf(object)).deleted;
+    return verdict.Recognise(
+        KnownOutcome::kBindingOfDeletedHeir,
+        RuleOf(object) == "access" && deleted <= known.labelled &&
+            excuses_.MayBeUnwatched(deleted, known.labelled) &&
+            cluster_.observations().unanswered.contains(known.labelled_version));
   }
 
   // Whether a policy may have changed before a leader could act on what happened at `time`.
@@ -176,6 +209,12 @@ class ChangeJudge {
     const auto next = policy_writes_.lower_bound(time);
     return next != policy_writes_.end() &&
            (excuses_.MayBeUnwatched(time, *next) || excuses_.MayMiss(time, time));
+  }
+
+  bool HasPolicyWriteNear(std::uint64_t time) const {
+    constexpr std::uint64_t kNear = 5000;
+    const auto next = policy_writes_.lower_bound(time - kNear);
+    return next != policy_writes_.end() && *next <= time + kNear;
   }
 
   // A rule without generateExisting never runs for a trigger that its predecessor has missed.
@@ -206,11 +245,27 @@ class ChangeJudge {
     }
   }
 
-  void CheckFollows(const std::string& key, const Value& object) {
+  void CheckFollows(const std::string& key, const Value& object, const Listing& listing) {
     const ChangeActor::Policy& policy = actor_.PolicyFor(RuleOf(object));
     const bool is_current = object.StringAt("kind") != "ConfigMap" ||
                             MapAt(object, "data").StringAt("v") == policy.revision;
-    if (PolicyOf(object) != policy.name || !is_current)
+    if (PolicyOf(object) == policy.name && is_current) return;
+    const std::uint64_t created = objects_.at(UidOf(object)).created;
+    const bool lacks_request =
+        object.StringAt("kind") == "RoleBinding" && !IsShared(object) &&
+        ListedAs(BacklogState::kUnclaimed, listing).contains(Described(object)) &&
+        excuses_.MayBeUnrecorded(created, cluster_.now()) && HasPolicyWriteNear(created);
+    const App& trigger = apps_.at(TriggerUidOf(object));
+    const auto is_refusal = [&](const background::Backlog::Item& item) {
+      return item.state == BacklogState::kFailed &&
+             item.object == Fill("Deployment %1/%2", {trigger.ns, trigger.name}) &&
+             item.rule == Fill("GeneratingPolicy//%1/", {PolicyOf(object)});
+    };
+    const bool awaits_replacement = PolicyOf(object) != policy.name && trigger.ns == "team-0" &&
+                                    !cluster_.server().Find("policies/team-0/rival").is_null() &&
+                                    std::ranges::any_of(listing, is_refusal);
+    if (!verdict.Recognise(KnownOutcome::kBindingWithoutRequest, lacks_request) &&
+        !verdict.Recognise(KnownOutcome::kRefusedReplacement, awaits_replacement))
       verdict.Break(12, key + " does not follow its new rule");
   }
 
@@ -238,14 +293,16 @@ class ChangeJudge {
   const ChangeActor& actor_;
   const Settings& settings_;
   const Excuses excuses_;
-  std::size_t seen_ = 0;                      // of the writes
-  std::map<std::string, App> apps_;           // by UID
-  std::map<std::string, Generated> objects_;  // by UID
-  std::set<std::string> deleted_policies_;
-  std::map<std::string, std::int64_t> policy_versions_;  // of their last writes, by name
-  std::set<std::uint64_t> policy_writes_;                // their times
+  std::size_t seen_ = 0;                                   // of the writes
+  std::map<std::string, App> apps_;                        // by UID
+  std::map<std::string, Generated> objects_;               // by UID
+  std::map<std::string, std::uint64_t> deleted_policies_;  // with the time
+  std::map<std::string, std::int64_t> policy_versions_;    // of their last writes, by name
+  std::set<std::uint64_t> policy_writes_;                  // their times
   // The namespace and name of each shared object that was deleted in the middle of a split.
   std::set<std::pair<std::string, std::string>> lost_;
+  // The same for bindings, but it keeps those that were generated again.
+  std::set<std::pair<std::string, std::string>> gone_in_split_;
   std::set<std::string> classic_policies_;
 };
 

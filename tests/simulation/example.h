@@ -113,6 +113,7 @@ void RunDayTwoExamples();
 void RunDeletionExamples();
 void RunJournalExamples();
 void RunKeptExamples();
+void RunKnownOutcomeExamples();
 void RunLargeRequestExamples();
 void RunLeaderChangeExamples();
 void RunOrderExamples();

@@ -105,7 +105,19 @@ class Excuses {
   // that has changed since it was read, which takes longer if calls time out.
   bool MayActOnOldState(std::uint64_t changed, std::uint64_t now) const {
     constexpr std::uint64_t kLongestJob = 60'000;
-    return changed + (Has({kCrash}, changed, now) ? kLongestJob : kUnderWay) >= now;
+    return changed + (Has({kCrash}, changed, now) ? kLongestJob : kUnderWay) >= now ||
+           WasDelayedBySilence(changed, now);
+  }
+
+  // Whether a silent connection swallowed a call just before or after `from`, and that call has
+  // timed out only just before `to`. One job can then be that late, but nothing else is lost.
+  bool WasDelayedBySilence(std::uint64_t from, std::uint64_t to) const {
+    for (const auto& [sent, timed_out] : observations_.timeouts) {
+      if (Has({kSwallowedCall}, sent, sent) && sent <= from + kUnderWay && timed_out <= to &&
+          to <= timed_out + kUnderWay)
+        return true;
+    }
+    return false;
   }
 
   // Whether a rule may create an object at `now` for what it has read before `changed`. Unlike a
@@ -119,6 +131,23 @@ class Excuses {
     constexpr std::uint64_t kLongestLag = 2700;
     return changed + kLongestLag + kUnderWay >= now || MayCreateOnOldState(changed, now);
   }
+
+  // Whether `write` came from a leader that had just taken over after a crash, and was restarted
+  // before it could store its first checkpoint.
+  bool IsBetweenCrashAndRestart(const Write& write, std::uint64_t now) const {
+    constexpr std::uint64_t kUntilCheckpoint = 5000;
+    constexpr std::uint64_t kUntilTakenOver = 25'000;
+    const std::uint64_t time = write.time;
+    return Has({kCrash}, time - kUntilTakenOver, time) &&
+           Has({kNewLeader}, time - kUntilCheckpoint, time) &&
+           Has({kRestart}, time - kUnderWay, time + kUntilCheckpoint) &&
+           Has({kNewLeader}, time, now);
+  }
+
+  bool HasFailedCallNear(std::uint64_t time) const {
+    return Has({kFailedCall}, time - kUnderWay, time + kUntilRetried);
+  }
+  bool HasCrashSince(std::uint64_t time) const { return Has({kCrash}, time, UINT64_MAX); }
 
   // Whether any fault or change of leader has come shortly before `from`, or before `to` has passed
   // by the time of a retry.

@@ -380,6 +380,7 @@ int RunExamples() {
   RunDeletionExamples();
   RunJournalExamples();
   RunKeptExamples();
+  RunKnownOutcomeExamples();
   RunLargeRequestExamples();
   RunLeaderChangeExamples();
   RunOrderExamples();

@@ -16,6 +16,8 @@
 #include "go/encoding.h"
 #include "json/json.h"
 #include "kube/reflector.h"
+#include "rare_outcomes.h"
+#include "report_invariants.h"
 
 namespace portcullis::simulation {
 namespace {
@@ -90,7 +92,7 @@ class Judge : private Model {
       if (Find("configmaps/shop/tombstone-" + uid).is_null())
         Break(7, "the stored deletion of " + uid + " has not run");
     }
-    CheckReports();
+    CheckReports(*this, objects_, verdict);
   }
 
   void Break(int invariant, const std::string& problem) { verdict.Break(invariant, problem); }
@@ -201,7 +203,10 @@ class Judge : private Model {
       --credit.unused;
     } else if (Excuse("random values are drawn again", repeated != credit.draws.end())) {
       credit.draws.erase(repeated);
-    } else {
+    } else if (!verdict.Recognise(
+                   KnownOutcome::kMutationRunsThrice,
+                   write.resource->plural == "deployments" && !credit.draws.empty() &&
+                       excuses_.IsBetweenCrashAndRestart(credit.draws.back(), now_))) {
       Break(invariant, write.Key() + " has got new random values without a cause");
     }
     credit.draws.push_back(write);
@@ -416,6 +421,14 @@ class Judge : private Model {
       NeedCause(key, "held", cause);
   }
 
+  void CheckDeleting(const std::string& key, std::string_view rule, const Listing& listing) {
+    if (AwaitsNewerRule(rule, Find(key), listing))
+      return NeedCause(key, "deleting", "a newer rule keeps failing");
+    if (!verdict.Recognise(KnownOutcome::kFailingPolicyDelaysDeletion,
+                           AwaitsFailingPolicy(*this, Find(key), listing)))
+      NeedCause(key, "deleting", "");
+  }
+
   void CheckObject(std::string_view rule, int number, const Listing& listing) {
     const std::string key = ObjectKey(rule, number);
     const Value object = Find(key);
@@ -428,15 +441,16 @@ class Judge : private Model {
     if (is_listed(BacklogState::kHeld)) return CheckHold(key, rule, trigger);
     if (is_listed(BacklogState::kUnclaimed)) {
       const std::string_view cause = causes_.OfUnclaimed(rule, trigger, object, life);
-      if (!cause.empty() || IsWanted(rule, trigger) || !MayBeUnrecorded(life))
-        NeedCause(key, "unclaimed", cause);
-      return;
+      const bool needs_excuse = cause.empty() && !IsWanted(rule, trigger);
+      if (needs_excuse &&
+          (MayBeUnrecorded(life) ||
+           verdict.Recognise(KnownOutcome::kBriefTakeover,
+                             IsBriefTakeover(life, deletions_[TriggerUidOf(object)], excuses_))))
+        return;
+      return NeedCause(key, "unclaimed", cause);
     }
     if (!IsWanted(rule, trigger)) {
-      if (is_listed(BacklogState::kDeleting))
-        return NeedCause(
-            key, "deleting",
-            AwaitsNewerRule(rule, object, listing) ? "a newer rule keeps failing" : "");
+      if (is_listed(BacklogState::kDeleting)) return CheckDeleting(key, rule, listing);
       if (!TriggerUidOf(object).empty())
         Break(5, key + " is no longer generated, but is neither deleted nor listed");
       return;
@@ -450,6 +464,10 @@ class Judge : private Model {
     if (verdict.Allow("failed: a removed rule has left the name taken",
                       !PolicyOf(object).empty() && !HasPolicy(PolicyOf(object)) && has_failed))
       return;
+    if (!has_failed && rule == "password" &&
+        verdict.Recognise(KnownOutcome::kLookalikeAnnotation,
+                          HasLookalikeAnnotation(*this, number, life, excuses_)))
+      return;
     if (!has_failed) return Break(5, key + " is neither right nor listed");
     // Only a leader that has seen our object go, while it wanted it, knows a successor as an edit.
     const bool may_be_refused =
@@ -460,27 +478,6 @@ class Judge : private Model {
                                          causes_.AfterWorking(life.replaced, 0))));
     if (object.is_null() || (life.is_ours && !may_be_refused))
       Break(5, key + " is not restored, and its trigger is listed as failed");
-  }
-
-  void CheckReports() {
-    const bool has_policy = !Find("clusterpolicies//audit").is_null();
-    for (const auto& [key, object] : objects_) {
-      if (object.StringAt("kind") == "Job" && has_policy &&
-          Find("policyreports/shop/" + UidOf(object)).is_null())
-        Break(9, key + " has no report");
-      if (object.StringAt("kind") != "PolicyReport") continue;
-      const Value scope = MapAt(object, "scope");
-      const std::string subject =
-          (scope.StringAt("kind") == "Job" ? "jobs/shop/" : "deployments/shop/") +
-          std::string(scope.StringAt("name"));
-      if (UidOf(Find(subject)) != scope.StringAt("uid"))
-        Break(9, "the report of " + subject + " outlives it");
-      for (const Value& result : doc::Items(object, "results")) {
-        const std::string policy(result.StringAt("policy"));
-        if (!HasPolicy(policy))
-          Break(9, "the report of " + subject + " outlives the policy " + policy);
-      }
-    }
   }
 
   const Observations& observations_;

@@ -150,6 +150,21 @@ void PrintHistory(const auto& history, const Verdict& verdict) {
               verdict.problem.c_str(), (verdict.writes + verdict.listed).c_str());
 }
 
+// Prints how often each known outcome has occurred, and returns how many of them are too frequent.
+std::uint64_t ReportKnownOutcomes(const std::map<KnownOutcome, std::vector<std::uint64_t>>& found,
+                                  std::uint64_t all_seeds) {
+  std::uint64_t too_frequent = 0;
+  for (const auto& [outcome, seeds] : found) {
+    const std::string name(kKnownOutcomeNames[static_cast<std::size_t>(outcome)]);
+    std::printf("%6zu known outcome: %s, first in seed %s\n", seeds.size(), name.c_str(),
+                std::to_string(seeds.front()).c_str());
+    if (!IsTooFrequent(seeds.size(), all_seeds)) continue;
+    std::printf("FAIL the known outcome %s is no longer rare\n", name.c_str());
+    ++too_frequent;
+  }
+  return too_frequent;
+}
+
 int Main(std::vector<std::string> words) {
   if (words == std::vector<std::string>{"--serve"}) return Serve();
   const bool is_verbose = std::erase(words, "--verbose") != 0;
@@ -178,6 +193,7 @@ int Main(std::vector<std::string> words) {
   const std::uint64_t first = numbers.size() == 2 ? numbers[1] : 1;
   std::uint64_t failed = 0;
   std::map<std::string, unsigned> allowances;
+  std::map<KnownOutcome, std::vector<std::uint64_t>> known_seeds;
   std::printf("seeds %s to %s\n", std::to_string(first).c_str(),
               std::to_string(first + numbers[0] - 1).c_str());
   const auto play = [&](auto history, std::uint64_t seed) {
@@ -187,6 +203,7 @@ int Main(std::vector<std::string> words) {
       std::printf("trace %s %s\n", std::to_string(seed).c_str(),
                   std::to_string(verdict.trace).c_str());
     for (const auto& [name, count] : verdict.allowances) allowances[name] += count;
+    for (const KnownOutcome outcome : verdict.known_outcomes) known_seeds[outcome].push_back(seed);
     constexpr std::uint64_t kRepeatedEvery = 20;
     if ((seed - first) % kRepeatedEvery == 0 &&
         Simulate(history, seed, quiet).trace != verdict.trace) {
@@ -225,7 +242,9 @@ int Main(std::vector<std::string> words) {
     }
   }
   for (const auto& [name, count] : allowances) std::printf("%6u %s\n", count, name.c_str());
-  std::printf("%s passed, %s failed\n", std::to_string(numbers[0] - failed).c_str(),
+  const std::uint64_t passed = numbers[0] - failed;
+  failed += ReportKnownOutcomes(known_seeds, numbers[0]);
+  std::printf("%s passed, %s failed\n", std::to_string(passed).c_str(),
               std::to_string(failed).c_str());
   return failed == 0 ? 0 : 1;
 }

@@ -80,13 +80,28 @@ class NamespaceJudge {
     }
   }
 
+  // The controllers delay a trigger's next job once they have written for it 20 times in a minute.
+  bool IsThrottledRevocation(const Write& urgent) const {
+    constexpr std::uint64_t kMinute = 60'000;
+    constexpr int kWritesBeforeThrottling = 20;
+    const auto is_recent_write = [&](const Write& write) {
+      return IsByControllers(write) && write.version < urgent.version &&
+             write.time + kMinute >= urgent.time &&
+             TriggerUidOf(write.object()) == TriggerUidOf(urgent.object());
+    };
+    return urgent.after.is_null() &&
+           std::ranges::count_if(cluster_.server().log(), is_recent_write) >
+               kWritesBeforeThrottling;
+  }
+
   void CheckOrder(const UrgentWrite& urgent) {
     constexpr std::size_t kMostAhead = 20;
     std::set<std::string_view> ahead;
     for (const Write& write : std::span(cluster_.server().log()).subspan(urgent.writes_before)) {
       if (!IsByControllers(write) || PolicyOf(write.object()).empty()) continue;
       if (write.Key() == urgent.key) {
-        if (!verdict_.Allow("in time: an urgent write", ahead.size() <= kMostAhead))
+        if (!verdict_.Allow("in time: an urgent write", ahead.size() <= kMostAhead) &&
+            !verdict_.Recognise(KnownOutcome::kThrottledRevocation, IsThrottledRevocation(write)))
           verdict_.Break(21, Fill("%1 has waited for %2 other triggers",
                                   {urgent.key, std::to_string(ahead.size())}));
         return;

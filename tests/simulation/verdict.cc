@@ -22,6 +22,11 @@ bool Verdict::Excuse(const std::string& outcome, bool applies) {
   return Allow("excuse: " + outcome, applies);
 }
 
+bool Verdict::Recognise(KnownOutcome outcome, bool applies) {
+  if (applies) known_outcomes.insert(outcome);
+  return applies;
+}
+
 void Summarize(Cluster& cluster, std::uint64_t start, Verdict& verdict) {
   for (const Write& write : cluster.server().log()) {
     const std::string line =

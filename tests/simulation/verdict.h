@@ -5,9 +5,11 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 
 #include "cluster.h"
+#include "known_outcomes.h"
 
 namespace portcullis::simulation {
 
@@ -19,12 +21,15 @@ struct Verdict {
   std::string listed = {};  // what `portcullis triggers list` has shown at rest
   // How often each excuse and each documented cause was needed.
   std::map<std::string, unsigned> allowances = {};
+  std::set<KnownOutcome> known_outcomes = {};
 
   void Break(int number, const std::string& text);
   // Counts a documented outcome if it applies, and returns `applies`.
   bool Allow(const std::string& outcome, bool applies);
   // Counts an excuse that applies. Ask only when nothing else allows the outcome.
   bool Excuse(const std::string& outcome, bool applies);
+  // Notes a known outcome if it applies, and returns `applies`. Ask only just before Break.
+  bool Recognise(KnownOutcome outcome, bool applies);
 };
 
 // Adds the writes, the list and the trace at the end of a history that began at `start`.
