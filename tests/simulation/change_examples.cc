@@ -472,6 +472,7 @@ void ARenamedRuleTakesOverALateObject() {
   TeamCluster c(1);
   const TeamCluster::Policy old{.name = "old", .parts = {"owner"}, .is_cel = true};
   c.Apply(old);
+  c.Deploy("bob");
   c.DelayWrites([](const Value& object) -> std::uint64_t {
     return PolicyOf(object) == "old" ? kGracePeriod / 2 : 0;
   });
