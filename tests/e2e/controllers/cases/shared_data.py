@@ -1,5 +1,7 @@
 """A claim that workloads share keeps its data while one workload replaces another."""
 
+import itertools
+
 from framework.objects import thing
 from stage import check
 
@@ -37,8 +39,9 @@ def test_a_rollout_keeps_a_shared_claim(site, ns):
     becomes("the claim is generated", lambda: is_alive(site, claim), True)
     settle(replica)
     before = uid_of(site, claim)
-    # The leader cannot tell whether the new Deployment's request was accepted.
-    replica.proxy.fail("/deployments/green", 429)
+    # The first read is the webhook's. After it, the leader cannot tell whether the request was accepted.
+    reads = itertools.count()
+    replica.proxy.fault = lambda target: 429 if "/deployments/green" in target and next(reads) > 0 else None
     site.put(green)
     site.remove(blue)
     becomes("the deletion waits for that request", lambda: waits_for(site, "earlier requests"), True)
