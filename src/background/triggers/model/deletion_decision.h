@@ -55,7 +55,7 @@ struct UnwantedObject {
   bool has_edited_rule = false;
   // This leader has seen the rule generate the object under the conditions that it still has.
   bool has_same_conditions = false;
-  // The rule has read a Namespace that was written after the object.
+  // The rule has read a Namespace that was written after the object, and that is not the trigger.
   bool has_newer_namespace = false;
   // The trigger was written after the object, which nobody has edited, and before this leader ran
   // the rule for it. An update that only removes a label leaves no other trace.
