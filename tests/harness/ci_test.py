@@ -90,7 +90,7 @@ class Sample(unit.Case):
     TESTS = [
         (name, None)
         for name in sorted(
-            {"test_a_new_one", "test_failed_reads_delete_nothing", *sampling.ROTATING, *sampling.UNSAMPLED}
+            {"test_a_new_one", "test_failed_reads_delete_nothing", *sampling.SAMPLED, *sampling.UNSAMPLED}
         )
     ]
 
@@ -101,8 +101,13 @@ class Sample(unit.Case):
     def test_unlisted_tests_always_run_and_the_others_once_in_five_turns(self):
         turns = [self.chosen(turn) for turn in range(17, 22)]
         for name, _ in self.TESTS:
-            expected = 0 if name in sampling.UNSAMPLED else 1 if name in sampling.ROTATING else 5
+            expected = 0 if name in sampling.UNSAMPLED else 1 if name in sampling.SAMPLED else 5
             self.assertEqual(sum(name in chosen for chosen in turns), expected, name)
+
+    def test_the_simulation_is_always_compared_with_a_real_api_server(self):
+        names = {"api_contract", "simulation_replay"}
+        for turn in range(5):
+            self.assertEqual(self.chosen(turn, [(name, None) for name in names]), names)
 
     def test_a_whole_run_has_all(self):
         self.assertEqual(len(self.chosen(3, parts=1)), len(self.TESTS))

@@ -1,12 +1,14 @@
 """Chooses the scenarios that CI runs, and the tests of the long ones.
 
-A test always runs unless it is listed here. Do not list one that is about what Portcullis deletes, overwrites or admits.
+A test always runs unless it is listed here. Do not list one that is about what Portcullis deletes, overwrites or admits,
+or one that compares the simulation with a real API server.
 """
 
 import os
 import zlib
 
-ROTATING = {
+# CI runs a fixed fifth of these, and only whole runs have the rest.
+SAMPLED = {
     # Whole scenarios about reading a cluster, monitoring and packaging
     "migration_plan",
     "cluster_kinds",
@@ -19,9 +21,6 @@ ROTATING = {
     "authorities",
     "clusters",
     "chart_operations",
-    # Whole scenarios that compare the simulation with a real API server
-    "api_contract",
-    "simulation_replay",
     # Plans of earlier releases whose scripts differ little from today's. The oldest plan always runs.
     "test_released_plan-44ec7724",
     "test_released_plan-db249e9d",
@@ -85,5 +84,5 @@ def choose(tests, parts):
     return [
         (name, test)
         for name, test in tests
-        if parts == 1 or (is_due(name, parts) if name in ROTATING else name not in UNSAMPLED)
+        if parts == 1 or (is_due(name, parts) if name in SAMPLED else name not in UNSAMPLED)
     ]
