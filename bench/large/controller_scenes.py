@@ -1,15 +1,15 @@
 """Benchmark scenes that measure what the leader needs for its controllers. `teams` is the number of namespaces."""
 
 import concurrent.futures
+import contextlib
 import time
 
 from . import objects, policies
 from .admission_scenes import edit_message
-from .balancer import balanced
 from .cluster import etcd_peak_mib
 from .engines import PORT
 from .fill import delete_with_report, fill_policies, fill_rbac, fill_reported_workloads, fill_workloads, report_path
-from .harness import require, server, stage, wait
+from .harness import require, server, service, stage, wait
 from .objects import Json, encode, numbered
 from .site import LONGEST_STEP, Site
 
@@ -222,6 +222,7 @@ def shared_journal(site: Site, teams: int) -> None:
     site.create(policies.note_requester())
     for _ in range(10):
         site.start(is_called=False)
-    with balanced(PORT, [replica.port for replica in site.replicas]):
+    # Readiness probes would add to the CPU time that this scene measures.
+    with contextlib.closing(service.Service(site.replicas, PORT, probes=False)):
         site.settle()
         create_recorded_namespaces(site, teams)

@@ -12,6 +12,7 @@ PROJECT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(PROJECT / "tests/e2e"))
 stage = importlib.import_module("stage")
 server = importlib.import_module("server")
+service = importlib.import_module("service")
 operators = importlib.import_module("operators")
 isolation = importlib.import_module("framework.whole_cluster.isolation")
 parity = importlib.import_module("admission.parity.cluster")

@@ -8,24 +8,35 @@ import stage
 
 
 class Service:
-    """Forwards connections to `replicas` in turn: new ones go to those that are ready, and existing ones stay."""
+    """Forwards connections to `replicas` in turn: new ones go to those that are ready, and existing ones stay.
 
-    def __init__(self, replicas, port=None):
+    Without `probes`, every replica counts as ready, and gets no requests but those of the clients.
+    """
+
+    def __init__(self, replicas, port=None, probes=True):
         self.replicas, self.endpoints, self.turn, self.running = replicas, list(replicas), 0, True
         self.port = port or stage.free_port()
         self.connections = {replica.port: 0 for replica in replicas}
-        self.sockets = []
-        self.listener = socket.create_server(("127.0.0.1", self.port), backlog=64)
-        for work in (self.accept, self.probe):
-            threading.Thread(target=work, daemon=True).start()
+        self.sockets = set()  # of the clients that are connected
+        self.listener = socket.create_server(("127.0.0.1", self.port), backlog=128)
+        threading.Thread(target=self.accept, daemon=True).start()
+        if probes:
+            threading.Thread(target=self.probe, daemon=True).start()
+
+    def close(self):
+        """Frees the port. Existing connections stay."""
+        self.running = False
+        with contextlib.suppress(OSError):
+            self.listener.shutdown(socket.SHUT_RDWR)  # wakes the thread that waits in accept()
+        self.listener.close()
 
     def lead_to(self, replica):
         """From now on only that one answers."""
         self.replicas = [replica]
         stage.require("the new endpoint", lambda: self.endpoints == [replica])
-        while self.sockets:
+        for client in list(self.sockets):
             with contextlib.suppress(OSError):
-                self.sockets.pop().shutdown(socket.SHUT_RDWR)
+                client.shutdown(socket.SHUT_RDWR)
         stage.time.sleep(0.05)  # for the client to notice
 
     def probe(self):
@@ -46,9 +57,18 @@ class Service:
                     client.close()
                     continue
                 self.connections[chosen.port] = self.connections.get(chosen.port, 0) + 1
-                self.sockets.append(client)
-                for a, b in ((client, backend), (backend, client)):
-                    threading.Thread(target=self.forward, args=(a, b), daemon=True).start()
+                self.sockets.add(client)
+                threading.Thread(target=self.relay, args=(client, backend), daemon=True).start()
+
+    def relay(self, client, backend):
+        with client, backend:
+            for end in (client, backend):  # without this, a small write waits for the acknowledgement of the last one
+                end.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            answers = threading.Thread(target=self.forward, args=(backend, client), daemon=True)
+            answers.start()
+            self.forward(client, backend)
+            answers.join()
+        self.sockets.discard(client)
 
     @staticmethod
     def forward(source, target):
