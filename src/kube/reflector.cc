@@ -9,6 +9,7 @@
 
 #include "base/shrink.h"
 #include "doc/accessors.h"
+#include "doc/metadata.h"
 #include "doc/path.h"
 #include "go/url.h"
 #include "json/json.h"
@@ -40,8 +41,7 @@ ApiAnswer FailureOf(const doc::Value& status) {
 }  // namespace
 
 std::string_view MetadataField(const doc::Value& object, std::string_view name) {
-  const doc::Value* metadata = doc::Member(object, "metadata");
-  return metadata == nullptr ? std::string_view() : metadata->StringAt(name);
+  return doc::MetadataText(object, name);
 }
 
 doc::Value LabelsOf(const doc::Value& object) { return doc::MapAt(object, {"metadata", "labels"}); }

@@ -9,31 +9,28 @@
 
 #include "base/join.h"
 #include "doc/accessors.h"
+#include "doc/metadata.h"
 
 namespace portcullis::testfile {
 namespace {
 
 using doc::Value;
 
-std::string MetadataText(const Value& object, std::string_view name) {
-  return std::string(doc::MapAt(object, "metadata").StringAt(name));
-}
-
 std::string IdentityOf(const Value& object) {
-  const std::string ns = MetadataText(object, "namespace");
+  const std::string ns(MetadataText(object, "namespace"));
   return std::string(object.StringAt("apiVersion")) + "\n" + std::string(object.StringAt("kind")) +
-         "\n" + (ns.empty() ? "default" : ns) + "\n" + MetadataText(object, "name");
+         "\n" + (ns.empty() ? "default" : ns) + "\n" + std::string(MetadataText(object, "name"));
 }
 
 // Returns the object's name for messages, such as "ConfigMap shop/settings".
 std::string TitleOf(const Value& object) {
-  const std::string ns = MetadataText(object, "namespace");
+  const std::string ns(MetadataText(object, "namespace"));
   return std::string(object.StringAt("kind")) + " " + ns + (ns.empty() ? "" : "/") +
-         MetadataText(object, "name");
+         std::string(MetadataText(object, "name"));
 }
 
 const Value* FindSame(const std::vector<Value>& objects, const Value& object) {
-  const std::string name = MetadataText(object, "name");
+  const std::string_view name = MetadataText(object, "name");
   const auto found = std::ranges::find_if(objects, [&](const Value& other) {
     return MetadataText(other, "name") == name && IdentityOf(other) == IdentityOf(object);
   });
@@ -64,7 +61,7 @@ bool ObjectComparer::ComparePatched(const Expectation& expectation, const Value&
   if (expected == nullptr) {
     FailRow(row, "Resource error",
             "failed to load PatchedResources resource (resource with name " +
-                MetadataText(object, "name") + " not found in manifest)");
+                std::string(MetadataText(object, "name")) + " not found in manifest)");
     return false;
   }
   const auto lines = Differences(*expected, object, input_.arena);
@@ -94,8 +91,8 @@ void ObjectComparer::CompareGenerated(const Expectation& expectation, const Valu
       lines = Differences(*expected, object, input_.arena);
       if (lines.empty()) return NoteEmptyItems(*expected, object, expectation.path, notes);
     } else if (lines.empty()) {
-      lines = {"no " + std::string(object.StringAt("kind")) + " " + MetadataText(object, "name") +
-               " in " + file};
+      lines = {"no " + std::string(object.StringAt("kind")) + " " +
+               std::string(MetadataText(object, "name")) + " in " + file};
     }
   }
   failed_.insert(IdentityOf(object));

@@ -11,6 +11,7 @@
 #include "apiserver/stored.h"
 #include "doc/accessors.h"
 #include "doc/edit.h"
+#include "doc/metadata.h"
 #include "engine/manifest.h"
 #include "engine/validate_object.h"
 #include "policy/common/family.h"
@@ -21,10 +22,6 @@
 
 namespace portcullis::pipeline {
 namespace {
-
-std::string_view MetadataText(const doc::Value& object, std::string_view field) {
-  return doc::MapAt(object, "metadata").StringAt(field);
-}
 
 bool IsGeneratedLimit(const policy::ProducedObject& produced) {
   return produced.kind == policy::ProducedObject::Kind::kGenerated &&

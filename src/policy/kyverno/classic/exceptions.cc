@@ -6,6 +6,7 @@
 #include "cel/kyverno/values.h"
 #include "doc/accessors.h"
 #include "doc/edit.h"
+#include "doc/metadata.h"
 #include "pattern/operators.h"
 #include "policy/kyverno/classic/facts.h"
 #include "policy/kyverno/common/objects.h"

@@ -8,6 +8,7 @@
 #include "autogen/pod_metadata.h"
 #include "base/join.h"
 #include "base/text.h"
+#include "doc/metadata.h"
 #include "jmespath/shared_expressions.h"
 #include "pattern/operators.h"
 #include "policy/common/field_errors.h"

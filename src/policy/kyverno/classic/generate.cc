@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "doc/edit.h"
+#include "doc/metadata.h"
 #include "model/field_names.h"
 #include "patch/json_patch.h"
 #include "policy/common/object_size.h"

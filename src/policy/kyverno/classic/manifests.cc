@@ -9,6 +9,7 @@
 #include "apiserver/defaulting/defaulting.h"
 #include "base/text.h"
 #include "doc/edit.h"
+#include "doc/metadata.h"
 #include "go/encoding.h"
 #include "policy/kyverno/classic/attestors.h"
 #include "policy/kyverno/classic/manifest_signatures.h"

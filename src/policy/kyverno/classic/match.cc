@@ -5,6 +5,7 @@
 #include "base/join.h"
 #include "base/work_meter.h"
 #include "doc/accessors.h"
+#include "doc/metadata.h"
 #include "pattern/operators.h"
 
 namespace portcullis::policy::kyverno::classic {
@@ -70,11 +71,6 @@ bool HasPair(const Value& map, std::string_view key, std::string_view value) {
 }
 
 }  // namespace
-
-std::string_view MetadataText(const Value& object, std::string_view name) {
-  const Value value = Metadata(object, name);
-  return value.is_string() ? value.as_string() : std::string_view();
-}
 
 KindPattern KindPattern::Parse(std::string_view text) {
   std::vector<std::string_view> parts = Split(text, '/');

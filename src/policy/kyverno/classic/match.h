@@ -129,9 +129,6 @@ class Block {
   std::vector<Filter> filters_;
 };
 
-// A text of `metadata`, such as the name; empty when there is none.
-std::string_view MetadataText(const doc::Value& object, std::string_view name);
-
 // What the index has to know of the requests that `block` matches.
 void AddToIndex(const Block& block, IndexEntry& entry);
 

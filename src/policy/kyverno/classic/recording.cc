@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "doc/accessors.h"
+#include "doc/metadata.h"
 #include "jmespath/jmespath.h"
 #include "variables/template.h"
 

@@ -8,6 +8,7 @@
 #include "base/work_meter.h"
 #include "doc/edit.h"
 #include "doc/expansion.h"
+#include "doc/metadata.h"
 #include "doc/path.h"
 #include "pattern/operators.h"
 #include "policy/kyverno/classic/recording.h"
