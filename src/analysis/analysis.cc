@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "analysis/flow.h"
+#include "analysis/function_flags.h"
 #include "base/text.h"
 #include "model/policy.h"
 #include "model/template_entries.h"
@@ -79,13 +80,11 @@ bool Rule::ReadsWhole(std::string_view path) const {
 }
 
 bool Rule::ReadsClock() const {
-  return calls.contains("time.now") || calls.contains("time_now") ||
-         calls.contains("time_now_utc") || calls.contains("time_since") ||
-         model::UsesTemplates(document, spec);
+  return std::ranges::any_of(calls, FunctionReadsClock) || model::UsesTemplates(document, spec);
 }
 
 bool Rule::IsRandom() const {
-  return calls.contains("random") || model::UsesTemplates(document, spec);
+  return std::ranges::any_of(calls, FunctionIsRandom) || model::UsesTemplates(document, spec);
 }
 
 Rule ClassicRule(const Value& document, const Value& rule) {

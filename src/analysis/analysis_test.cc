@@ -90,6 +90,28 @@ TEST_F(Analysis, TextReadsNothing) {
   }
 }
 
+TEST_F(Analysis, TheTablesOfFunctionsSayWhatReadsTheClockOrIsRandom) {
+  const auto path = [this](const std::string& call) {
+    return Merging("{metadata: {labels: {a: \"{{ " + call + " }}\"}}}");
+  };
+  for (const Rule& rule :
+       {Validating("time.now()"), Validating("jwt.Decode('a', 'b').Valid"), path("time_now()"),
+        path("time_now_utc()"), path("time_since('', 'a', '')")}) {
+    EXPECT_TRUE(rule.ReadsClock()) << testing::PrintToString(rule.calls);
+    EXPECT_FALSE(rule.IsRandom()) << testing::PrintToString(rule.calls);
+  }
+  for (const Rule& rule :
+       {Validating("random()"), Validating("random.random('a')"), path("random('a')")}) {
+    EXPECT_FALSE(rule.ReadsClock()) << testing::PrintToString(rule.calls);
+    EXPECT_TRUE(rule.IsRandom()) << testing::PrintToString(rule.calls);
+  }
+  for (const Rule& rule : {Validating("base64.decode('a')"), Validating("x509.decode('a')"),
+                           Validating("time.toCron(object.a)"), path("time_diff('a', 'b')")}) {
+    EXPECT_FALSE(rule.calls.empty());
+    EXPECT_FALSE(rule.ReadsClock() || rule.IsRandom()) << testing::PrintToString(rule.calls);
+  }
+}
+
 TEST_F(Analysis, HostsAreFollowedThroughVariables) {
   const Outside known =
       Validating("http.Client('').Get(variables.v + '/a/' + object.kind)", "'https://A.svc:8443'")
