@@ -144,6 +144,11 @@ class ExceptionWriter final : public FileWriter {
         ++unsupported_;
         continue;
       }
+      // A deleting policy "fails" for an object that it keeps, so there is nothing to exempt.
+      if (type->verb == policy::Verb::kDelete) {
+        ++not_deleted_;
+        continue;
+      }
       const std::string container = for_containers_ ? ContainerAt(result.path, results.judged) : "";
       if (for_containers_ && (container.empty() || results.resource.ns.empty() ||
                               type->verb == policy::Verb::kVerifyImages)) {
@@ -196,6 +201,12 @@ class ExceptionWriter final : public FileWriter {
           stderr,
           "warning: no PolicyException was generated for %s of native policies or payloads\n",
           base::CountText(unsupported_, "failure", "failures").c_str());
+    }
+    if (not_deleted_ != 0) {
+      std::fprintf(stderr,
+                   "warning: no PolicyException was generated for %s of deleting or cleanup "
+                   "policies, which fail for an object that they keep\n",
+                   base::CountText(not_deleted_, "failure", "failures").c_str());
     }
     if (outside_containers_ != 0) {
       std::fprintf(stderr,
@@ -325,6 +336,7 @@ class ExceptionWriter final : public FileWriter {
   std::set<std::string> written_;
   std::set<std::string> names_;
   std::size_t unsupported_ = 0;
+  std::size_t not_deleted_ = 0;
   std::size_t outside_containers_ = 0;
   std::size_t without_control_ = 0;
 };

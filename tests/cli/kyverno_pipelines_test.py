@@ -5,7 +5,7 @@ import functools
 import http.server
 import threading
 
-from scenario import PINNED, ROOT, Scenario, classic, deployment, native, pod, validating
+from scenario import PINNED, ROOT, Scenario, classic, deployment, native, obj, pod, validating
 
 import yaml
 
@@ -86,6 +86,22 @@ class Pipelines(Scenario):
         probing = [{"name": "app", "image": "app:1", "livenessProbe": {"tcpSocket": {"host": "db", "port": 1}}}]
         self.write("app.yaml", pod("a", containers=probing), pod("b", containers=probing, hostPID=True))
         self.assertEqual(self.cli("apply policy.yaml -r app.yaml --generate-exceptions", 1, "2 failures of a Pod"), "")
+
+    def test_no_exception_is_generated_for_an_object_that_a_policy_does_not_delete(self):
+        example = ROOT / "examples/guide/failed-pods"
+        spec = {
+            "schedule": "0 3 * * *",
+            "match": {"any": [{"resources": {"kinds": ["Pod"]}}]},
+            "conditions": {"all": [{"key": "{{ target.status.phase }}", "operator": "Equals", "value": "Failed"}]},
+        }
+        self.write("deleting.yaml", (example / "policy.yaml").read_text())
+        self.write("cleanup.yaml", obj("kyverno.io/v2", "ClusterCleanupPolicy", "failed-pods", spec=spec))
+        self.write("app.yaml", (example / "resources.yaml").read_text())
+        self.write("never.yaml", validating("never", "false"))
+        for policy in "deleting.yaml", "cleanup.yaml":
+            command = f"apply {policy} never.yaml -r app.yaml --generate-exceptions"
+            exceptions = yaml.safe_load_all(self.cli(command, 1, "1 failure of deleting or cleanup policies"))
+            self.assertEqual([one["spec"]["policyRefs"][0]["name"] for one in exceptions], ["never", "never"])
 
     def test_created_files_are_usable(self):
         self.cli(
