@@ -119,6 +119,10 @@ class ValidateConverter {
       if (rule_.selection.Has("DELETE") && !NamesDelete())
         out.back().notes.emplace_back(
             "Like the classic rule, this policy also checks DELETE requests.");
+      if (!source_.is_native && BoolAt(validate_.cel.value, "generate"))
+        out.back().notes.emplace_back(
+            "validate.cel.generate is not converted. For a native policy, set "
+            "spec.autogen.validatingAdmissionPolicy.enabled, or convert with --to native.");
     }
   }
 
