@@ -120,7 +120,7 @@ src/policy/kyverno:
 src/policy/kyverno/classic:
   tests: [recorded/kyverno-conditions, recorded/kyverno-patterns, recorded/variable-substitution, cli/action_overrides_test, cli/author_mistakes_test,
           cli/classic_test, cli/config_map_templates_test, cli/empty_fields_test, cli/existing_violations_test, cli/merges_and_deletions_test,
-          cli/namesake_kinds_test, cli/requester_roles_test, cli/signed_manifests_test, cli/webhook_plan_test]
+          cli/convert_fields_test, cli/namesake_kinds_test, cli/requester_roles_test, cli/signed_manifests_test, cli/webhook_plan_test]
 src/policy/kyverno/*/*image*:
   tests: [cli/image_cases_test, cli/image_fields_test, cli/image_updates_test, cli/kyverno_1_20_images_test]
   slow: [cli/image_rules_test, cli/server_images_test]
@@ -231,7 +231,7 @@ src/testfile:
 src/report:
   tests: [cli/accepted_by_kubernetes_test, cli/brief_output_test, cli/ci_annotations_test, cli/compatibility_test, cli/escaping_test, cli/formats_test, cli/gaps_test,
           cli/hostile_output_test, cli/report_files_test, cli/results_test, cli/secrets_test, cli/test_test, cli/validate_repository_test,
-          extra/failed_runs_test]
+          cli/kyverno_pipelines_test, extra/failed_runs_test]
   slow: [extra/html_test]
 src/editor:
   tests: [cli/editor_schemas_test]
@@ -250,8 +250,8 @@ src/embed:
 src/gaps:
   tests: [cli/followed_hints_test, cli/gaps_test]
 src/convert:
-  tests: [cli/action_overrides_test, cli/container_exceptions_test, cli/convert_files_test, cli/convert_random_test, cli/convert_repository_test,
-          cli/convert_test, cli/empty_fields_test, cli/merges_and_deletions_test]
+  tests: [cli/action_overrides_test, cli/container_exceptions_test, cli/convert_fields_test, cli/convert_files_test, cli/convert_random_test,
+          cli/convert_repository_test, cli/convert_test, cli/empty_fields_test, cli/merges_and_deletions_test]
   slow: [cli/every_command_test, cli/respelling_test]
   e2e: [convert]
 src/convert/repository:
