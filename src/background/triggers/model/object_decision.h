@@ -157,7 +157,7 @@ struct Situation {
   Upkeep upkeep = Upkeep::kNone;
   RuleChange rule_change = RuleChange::kNone;
   // If the trigger is gone, this says whether the rule matches every DELETE of it. Otherwise it
-  // says whether the rule matches every UPDATE. A GeneratingPolicy with a selector does neither.
+  // says whether the rule matches every UPDATE, which no GeneratingPolicy with a selector does.
   bool matches_every_request = false;
 
   Event event = Event::kNone;
