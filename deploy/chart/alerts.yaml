@@ -102,10 +102,14 @@ groups:
         annotations:
           summary: Requests get no verdict ({{ $labels.reason }}), so their failurePolicy decides.
       # Only the API server knows of calls that never arrive, so Prometheus must scrape it too.
+      # Kubernetes 1.38 serves both counters under a new name and their old one. `or` counts only one of the two.
       - alert: PortcullisCallsFailing
         expr: >-
-          sum by (name) (rate(apiserver_admission_webhook_fail_open_count{name=~".+[.](portcullis|kyverno)[.]svc.*"}[5m])) > 0 or
-          sum by (name) (rate(apiserver_admission_webhook_rejection_count{name=~".+[.](portcullis|kyverno)[.]svc.*", error_type="calling_webhook_error"}[5m])) > 0
+          sum by (name) (
+          rate(apiserver_admission_webhook_fail_open_total{name=~".+[.](portcullis|kyverno)[.]svc.*"}[5m]) or
+          rate(apiserver_admission_webhook_fail_open_count{name=~".+[.](portcullis|kyverno)[.]svc.*"}[5m]) or
+          rate(apiserver_admission_webhook_rejection_total{name=~".+[.](portcullis|kyverno)[.]svc.*", error_type="calling_webhook_error"}[5m]) or
+          rate(apiserver_admission_webhook_rejection_count{name=~".+[.](portcullis|kyverno)[.]svc.*", error_type="calling_webhook_error"}[5m])) > 0
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -60,7 +60,9 @@ def counted():
     ) as api:
         api.request("GET", "/metrics", headers={"Authorization": "Bearer admintoken"})
         lines = api.getresponse().read().decode().splitlines()
-    skipped = sum(int(line.split()[-1]) for line in lines if line.startswith("apiserver_admission_webhook_fail_open"))
+    # Kubernetes 1.38 serves this counter under two names.
+    names = "apiserver_admission_webhook_fail_open_count", "apiserver_admission_webhook_fail_open_total"
+    skipped = max(sum(int(line.split()[-1]) for line in lines if line.startswith(name)) for name in names)
     return dropped(replica) | {"not called": skipped}
 
 

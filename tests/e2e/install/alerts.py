@@ -67,6 +67,32 @@ def fires_alone(healthy, alert, pattern, faulty):
     return {"interval": "1m", "input_series": series, "promql_expr_test": [firing]}
 
 
+def check_renamed_counters(promtool, test, rules):
+    """Kubernetes 1.37 serves the counters of failed calls as *_count, 1.38 also as *_total, and later versions only so."""
+    [alert] = [rule["expr"] for rule in rules if rule["alert"] == "PortcullisCallsFailing"]
+    panels = json.loads(RULES.with_name("dashboard.json").read_text())["panels"]
+    [shown] = [one["expr"] for panel in panels for one in panel.get("targets", []) if "apiserver_" in one["expr"]]
+    servers = {"1.37": ["count"], "1.38": ["count", "total"], "1.39": ["total"]}
+    for counter, labels in ("fail_open", ""), ("rejection", ',error_type="calling_webhook_error"'):
+        for versions in *zip(servers), tuple(servers):
+            series = [
+                {
+                    "series": f'apiserver_admission_webhook_{counter}_{suffix}{{name="a.portcullis.svc",instance="{version}"{labels}}}',
+                    "values": "0+60x30",
+                }
+                for version in versions
+                for suffix in servers[version]
+            ]
+            queries = [
+                {"expr": f"sum({query})", "eval_time": "20m", "exp_samples": [{"labels": "{}", "value": len(versions)}]}
+                for query in (alert, shown.replace("$__rate_interval", "5m"))
+            ]
+            tests = [{"interval": "1m", "input_series": series, "promql_expr_test": queries}]
+            test.write_text(json.dumps({"tests": tests}))
+            status, output, errors = run([promtool, "test", "rules", test])
+            check(f"each {counter} of {', '.join(versions)} counts once", status == 0, output + errors)
+
+
 def check_rules(replica):
     """`replica` is healthy and runs with --register and a controller."""
     promtool = prometheus.find("promtool")
@@ -118,3 +144,4 @@ def check_rules(replica):
         test.write_text(json.dumps({"rule_files": [str(RULES)], "tests": [fires_alone(healthy, *case)]}))
         status, output, errors = run([promtool, "test", "rules", test])
         check(what, status == 0, output + errors)
+    check_renamed_counters(promtool, test, rules)

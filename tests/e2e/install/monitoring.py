@@ -58,6 +58,17 @@ def exists(name):
     return kubectl("-n", "shop", "get", "configmap", name)[0] == 0
 
 
+def dashboard_queries():
+    panels = json.loads((CHART / "dashboard.json").read_text())["panels"]
+    return {target["expr"].replace("$__rate_interval", "1m") for panel in panels for target in panel.get("targets", [])}
+
+
+def failed_calls_query():
+    """The dashboard's one query that reads the API server's metrics."""
+    [query] = [query for query in dashboard_queries() if "apiserver_" in query]
+    return query
+
+
 def kyverno_lease(renewed, namespace="kyverno"):
     return thing(
         "Lease",
@@ -197,6 +208,8 @@ def outages_of_running_replicas(release):
             eventually(lambda: "WebhookUnreachable" in release.prometheus.alerts()),
         )
         is_noticed(lambda: is_admitted("unheard"))
+        shown = release.prometheus.query(failed_calls_query())
+        check("the dashboard shows the failed calls", any(value > 0 for _, value in shown), shown)
 
 
 def outages_in_each_layout(release):
@@ -280,10 +293,7 @@ def dashboard(server):
         mutating("unapplied", "Object{data: {'a': 'b'}}", "shop", {"objectSelector": {"matchLabels": {"audited": ""}}}),
         thing("PolicyException", "excused", "shop", CEL, spec=excused),
     )
-    panels = json.loads((CHART / "dashboard.json").read_text())["panels"]
-    waiting = {
-        target["expr"].replace("$__rate_interval", "1m") for panel in panels for target in panel.get("targets", [])
-    }
+    waiting = dashboard_queries() - {failed_calls_query()}
     waiting |= {
         'portcullis_policy_results_total{policy="audit", policy_namespace="shop", namespace="portcullis"}',
         'kyverno_validating_policy_results_total{execution_cause="background_scan", policy_name="audit", result="fail"}',
