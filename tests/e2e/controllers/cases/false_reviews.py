@@ -136,12 +136,13 @@ def test_a_version_that_is_not_served_starts_no_rule(site, ns):
     policy = noting(ns, kinds=["Gadget"], operations=["UPDATE", "DELETE"])
     policy["spec"] |= {"webhookTimeoutSeconds": 2}
     site.enact(policy)
+    path = paths_of(site, "gadgets")[0]  # the registration loses it with this policy
 
     def claim_in_old_version(operation, new, old):
         kind = {"group": "example.com", "version": "v1alpha1"}
         members = {"kind": kind | {"kind": "Gadget"}, "resource": kind | {"resource": "gadgets"}}
         objects = (o and o | {"apiVersion": "example.com/v1alpha1"} for o in (new, old))
-        claim(replica, paths_of(site, "gadgets")[0], operation, *objects, **members)
+        claim(replica, path, operation, *objects, **members)
 
     claim_in_old_version("UPDATE", site.get(gadget), site.get(gadget) | {"spec": {"size": 0}})
     check("the review is dropped", dropped(replica) == {"contradictory": 1}, dropped(replica))
