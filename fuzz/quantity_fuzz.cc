@@ -41,7 +41,7 @@ void CheckOne(std::string_view text) {
   static_cast<void>(parsed->AsInt64());
   static_cast<void>(parsed->AsApproximateFloat());
   static_cast<void>(parsed->Value());
-  static_cast<void>(parsed->MilliValue());
+  static_cast<void>(parsed->HasFraction());
 }
 
 }  // namespace

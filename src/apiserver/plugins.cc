@@ -301,7 +301,7 @@ class Plugins {
     const doc::Value name = spec.Get("runtimeClassName");
     constexpr std::string_view kStray =
         "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead";
-    if (!name.is_string()) {
+    if (!name.is_string() || name.as_string().empty()) {
       if (spec.Has("overhead")) result_.refusal = kStray;
       return;
     }

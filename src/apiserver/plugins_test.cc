@@ -79,6 +79,13 @@ TEST_F(PluginsTest, TolerationsOfAReplacedListComeBack) {
             R"("tolerationSeconds":300}],"priority":0,"preemptionPolicy":"PreemptLowerPriority"})");
 }
 
+TEST_F(PluginsTest, AnEmptyRuntimeClassNameIsNotLookedUp) {
+  const std::string spec =
+      Tolerant(R"("runtimeClassName":"","priority":0,"preemptionPolicy":"PreemptLowerPriority")");
+  const Objects objects(arena_, {});
+  EXPECT_EQ(Pod(spec, {&objects, true}), spec);
+}
+
 TEST_F(PluginsTest, PriorityFollowsTheClass) {
   const Objects objects(arena_, {R"({"kind":"PriorityClass","metadata":{"name":"high"},
                                      "value":100,"preemptionPolicy":"Never"})"});

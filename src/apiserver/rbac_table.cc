@@ -6,7 +6,7 @@
 
 namespace portcullis::apiserver {
 
-// What kube-apiserver 1.37 creates when it starts. A line without a blank in front begins a role;
+// What kube-apiserver 1.38 creates when it starts. A line without a blank in front begins a role;
 // `into edit` labels it for the role that gathers others. Below it stand
 //
 //   verbs groups: resources [= names]    `read` and `write` are the verbs one thinks of
@@ -165,8 +165,8 @@ ClusterRole system:node-problem-detector
 ClusterRole system:node-proxier
  list,watch core: endpoints services
  read core: nodes
- create,patch,update core,events.k8s.io: events
  list,watch networking.k8s.io: servicecidrs
+ create,patch,update core,events.k8s.io: events
  list,watch discovery.k8s.io: endpointslices
  to User system:kube-proxy
 ClusterRole system:persistent-volume-provisioner

@@ -39,7 +39,7 @@ struct PodSecurityReads {
 };
 constexpr PodSecurityReads kBaselineLevel = {
     "hostNetwork hostPID hostIPC hostUsers volumes/hostPath securityContext/sysctls/name",
-    "ports/hostPort securityContext/privileged securityContext/procMount "
+    "hostCgroupNamespace ports/hostPort securityContext/privileged securityContext/procMount "
     "securityContext/capabilities/add *Probe/httpGet/host *Probe/tcpSocket/host "
     "lifecycle/*/httpGet/host lifecycle/*/tcpSocket/host",
     "appArmorProfile/type seccompProfile/type seLinuxOptions/type seLinuxOptions/user "
@@ -50,7 +50,8 @@ constexpr PodSecurityReads kRestrictedLevel = {
     "volumes/flocker volumes/fc volumes/azureFile volumes/vsphereVolume volumes/quobyte "
     "volumes/azureDisk volumes/portworxVolume volumes/photonPersistentDisk volumes/scaleIO "
     "volumes/storageos",
-    "securityContext/allowPrivilegeEscalation securityContext/capabilities/drop",
+    "securityContext/allowPrivilegeEscalation securityContext/capabilities/drop "
+    "securityContext/cgroupOptions/mountMode",
     "runAsNonRoot runAsUser"};
 
 Keys KeysOfPath(std::string_view path) {

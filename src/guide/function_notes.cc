@@ -344,6 +344,10 @@ constexpr FunctionNote kNotes[] = {
      "cidr('10.0.0.0/8').prefixLength()"},
     {kNetworkGroup, "masked", "", "The CIDR with its host bits cleared.",
      "string(cidr('10.1.2.3/8').masked())"},
+    {kNetworkGroup, "isMask", "",
+     "Whether all host bits of the CIDR are zero. A new policy can use it only from Kubernetes "
+     "1.39 on.",
+     "cidr('10.0.0.0/8').isMask()"},
 
     // ---- formats, permissions, patches
     {kFormatGroup, "format.named", "", "The format of this name as an optional value.",

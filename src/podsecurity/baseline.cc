@@ -159,6 +159,15 @@ void CheckHostNamespaces(Probe& probe) {
     set += name;
     set += "=true";
   }
+  const std::size_t first_container = probe.errors().size();
+  for (const Holder& holder : probe.containers()) {
+    if (probe.IsTrue(holder.object, "hostCgroupNamespace"))
+      probe.Forbid(holder, "hostCgroupNamespace", Value::Bool(true));
+  }
+  if (probe.errors().size() > first_container) {
+    if (!set.empty()) set += ", ";
+    set += probe.Setters(first_container) + " must not set hostCgroupNamespace=true";
+  }
   if (probe.found()) probe.Say(set);
 }
 

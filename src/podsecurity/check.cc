@@ -18,7 +18,7 @@ namespace {
 using doc::Value;
 
 // In the order in which Kyverno tells them.
-constexpr std::array<CheckRule, 19> kRules{{
+constexpr std::array<CheckRule, 20> kRules{{
     {"allowPrivilegeEscalation", "Privilege Escalation", Level::kRestricted, 8,
      "allowPrivilegeEscalation != false", CheckPrivilegeEscalation},
     {"appArmorProfile", "AppArmor", Level::kBaseline, 0, "", CheckAppArmor},
@@ -26,6 +26,7 @@ constexpr std::array<CheckRule, 19> kRules{{
      CheckCapabilities},
     {"capabilities_restricted", "Capabilities", Level::kRestricted, 22, "unrestricted capabilities",
      CheckCapabilitiesDropped, "capabilities_baseline"},
+    {"cgroupOptions", "", Level::kRestricted, 0, "cgroupOptions", CheckCgroupOptions},
     {"hostNamespaces", "Host Namespaces", Level::kBaseline, 0, "host namespaces",
      CheckHostNamespaces},
     {"hostPathVolumes", "HostPath Volumes", Level::kBaseline, 0, "hostPath volumes",
@@ -181,7 +182,10 @@ class Examination {
       if (found.excluded || exclusion.control.empty() || found.rule->control != exclusion.control) {
         continue;
       }
-      Probe probe(part, question_.version, question_.dialect, arena_);
+      // An entry for host namespaces may not name images, so it covers the containers too.
+      const bool covers_all =
+          exclusion.images.empty() && found.rule->examine == CheckHostNamespaces;
+      Probe probe(covers_all ? subject_ : part, question_.version, question_.dialect, arena_);
       RunCheck(*found.rule, probe);
       TakeOut(found, exclusion, probe.errors());
     }

@@ -34,7 +34,9 @@ constexpr ControlRule kHostNamespaces[] = {
     {Scope::kPod, "!variables.spec.?hostPID.orValue(false)",
      "sharing the host PID namespace is not allowed: remove hostPID"},
     {Scope::kPod, "!variables.spec.?hostIPC.orValue(false)",
-     "sharing the host IPC namespace is not allowed: remove hostIPC"}};
+     "sharing the host IPC namespace is not allowed: remove hostIPC"},
+    {Scope::kContainer, "!it.?hostCgroupNamespace.orValue(false)",
+     "sharing the host cgroup namespace is not allowed: remove hostCgroupNamespace"}};
 
 constexpr ControlRule kHostPaths[] = {{Scope::kVolume, "!has(it.hostPath)",
                                        "hostPath volumes are not allowed: use a "
@@ -126,6 +128,12 @@ constexpr ControlRule kDropCapabilities[] = {
      "securityContext.capabilities.add",
      kWindows}};
 
+constexpr ControlRule kCgroups[] = {
+    {Scope::kContainer,
+     R"(it.?securityContext.?cgroupOptions.?mountMode.orValue("ReadOnly") == "ReadOnly")",
+     "writable cgroups are not allowed: remove securityContext.cgroupOptions, or set its mountMode "
+     "to ReadOnly"}};
+
 constexpr ControlRule kPrivilegeEscalation[] = {
     {Scope::kContainer, "!it.?securityContext.?allowPrivilegeEscalation.orValue(true)",
      "privilege escalation is not allowed: set securityContext.allowPrivilegeEscalation to false",
@@ -215,6 +223,10 @@ constexpr Control kControls[] = {
      "Few programs need Linux capabilities. Dropping them limits what an attacker can do in a "
      "compromised container.",
      kDropCapabilities},
+    {"cgroupOptions", "cgroups", "medium", "Read-only cgroups",
+     "A container that can write to its cgroups can create more of them, which uses up resources "
+     "of the node.",
+     kCgroups},
     {"procMount_restricted", "proc-mount-always", "medium", "Masked /proc",
      "Parts of /proc are masked in containers because they expose and control the host.",
      kProcMountAlways},

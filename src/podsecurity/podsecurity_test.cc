@@ -41,6 +41,17 @@ std::string Fails(const char* object, std::string_view level, std::string_view v
                         : FailureText("r", level, version, parsed.StringAt("kind"), *found);
 }
 
+TEST(PodSecurity, AnExclusionOfAnotherHostNamespaceKeepsThatOfCgroups) {
+  const char* pod =
+      R"({"spec": {"hostPID": true, "containers": [{"name": "a", "hostCgroupNamespace": true}]}})";
+  const Exclusion pid{"Host Namespaces", {}, "spec.hostPID", {"true"}};
+  EXPECT_EQ(Found(pod, {.exclusions = {&pid, 1}}),
+            "hostNamespaces: spec.containers[0].hostCgroupNamespace");
+  const Exclusion cgroups{
+      "Host Namespaces", {}, "spec.containers[*].hostCgroupNamespace", {"true"}};
+  EXPECT_EQ(Found(pod, {.exclusions = {&cgroups, 1}}), "hostNamespaces: spec.hostPID");
+}
+
 TEST(PodSecurity, Versions) {
   EXPECT_EQ(ParseVersion("v1.24"), 24);
   EXPECT_EQ(ParseVersion("latest"), kLatest);

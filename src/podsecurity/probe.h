@@ -170,6 +170,7 @@ void CheckSeccomp(Probe& probe);
 void CheckSysctls(Probe& probe);
 
 void CheckCapabilitiesDropped(Probe& probe);
+void CheckCgroupOptions(Probe& probe);
 void CheckPrivilegeEscalation(Probe& probe);
 void CheckProcMountAlways(Probe& probe);
 void CheckRunAsNonRoot(Probe& probe);

@@ -96,6 +96,17 @@ void CheckCapabilitiesDropped(Probe& probe) {
   if (probe.found()) probe.Say(text);
 }
 
+void CheckCgroupOptions(Probe& probe) {
+  for (const Holder& holder : probe.containers()) {
+    const Value* mode = probe.String(probe.Object(holder.security, "cgroupOptions"), "mountMode");
+    if (mode != nullptr && mode->as_string() != "ReadOnly")
+      probe.Forbid(holder, "securityContext.cgroupOptions.mountMode", *mode);
+  }
+  if (!probe.found()) return;
+  probe.Say(probe.Setters() + " must not set securityContext.cgroupOptions.mountMode to " +
+            probe.Values());
+}
+
 void CheckPrivilegeEscalation(Probe& probe) {
   if (IsWindows(probe)) return;
   constexpr std::string_view kMember = "securityContext.allowPrivilegeEscalation";

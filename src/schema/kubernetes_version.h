@@ -17,7 +17,7 @@ namespace portcullis::schema {
 
 inline constexpr int kOldestKubernetes = 30;
 // The version of the built-in schemas, and the default target.
-inline constexpr int kNewestKubernetes = 37;
+inline constexpr int kNewestKubernetes = 38;
 
 namespace internal {
 inline std::atomic<int> target_kubernetes = kNewestKubernetes;

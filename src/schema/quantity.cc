@@ -437,17 +437,10 @@ std::int64_t Quantity::Value() const {
   return static_cast<std::int64_t>(std::clamp<base::Int128>(value, kMinInt64, kMaxInt64));
 }
 
-std::int64_t Quantity::MilliValue() const {
-  const std::int64_t exponent = std::int64_t{exponent_} + 3;
-  base::Int128 value = 0;
+bool Quantity::HasFraction() const {
   bool exact = true;
-  if (exponent < 0) {
-    value = ScaleDownAway(mantissa(), -exponent, exact);
-  } else if (!ScaleUp(mantissa(), exponent, value)) {
-    return 0;
-  }
-  if (value >= kMinInt64 && value <= kMaxInt64) return static_cast<std::int64_t>(value);
-  return fast_ ? 0 : static_cast<std::int64_t>(static_cast<std::uint64_t>(value));
+  if (exponent_ < 0) ScaleDownAway(mantissa(), -std::int64_t{exponent_}, exact);
+  return !exact;
 }
 
 std::string Quantity::ToString() const {

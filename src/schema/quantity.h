@@ -45,15 +45,14 @@ class Quantity {
   // The value if it is a whole number of 64 bits, however it was written.
   std::optional<std::int64_t> Whole() const;
 
+  // Returns true if the value is not a whole number, whatever its size.
+  bool HasFraction() const;
   // AsInt64: nullopt when the representation is not "fast", or scaled below 1, or too large.
   std::optional<std::int64_t> AsInt64() const;
   bool IsInteger() const { return AsInt64().has_value(); }
   double AsApproximateFloat() const;
   // Quantity.Value(): rounded up to the next integer, saturating.
   std::int64_t Value() const;
-  // Quantity.MilliValue(). As in Go, thousandths that do not fit wrap around, or are 0 in the fast
-  // representation: 1E has none.
-  std::int64_t MilliValue() const;
 
   // Canonical text: "1500m", "1536Mi", "1k".
   std::string ToString() const;

@@ -72,7 +72,10 @@ TEST(QuantityTest, Arithmetic) {
   EXPECT_GT(q("1e1000").Compare(q("1e-1000")), 0);
   EXPECT_EQ(q("1e1000").Add(q("1n")).ToString(), "10e999");
   EXPECT_EQ(q("1500m").Value(), 2);
-  EXPECT_EQ(q("1500m").MilliValue(), 1500);
+  EXPECT_TRUE(q("1500m").HasFraction());
+  EXPECT_TRUE(q("0.9999").HasFraction());
+  EXPECT_FALSE(q("2000m").HasFraction());
+  EXPECT_FALSE(q("7Ei").HasFraction());
   EXPECT_EQ(q("0.1").Add(q("0.2")).AsApproximateFloat(), 3 * 0.1);
 }
 

@@ -9,7 +9,7 @@
 // The graph may be cyclic (JSONSchemaProps): walkers bound their depth by the document's.
 // Everything is immutable after construction and safe to read from any thread.
 //
-// The kinds that exist: those of Kubernetes 1.37 and those of the CustomResourceDefinitions added.
+// The kinds that exist: those of Kubernetes 1.38 and those of the CustomResourceDefinitions added.
 // It answers what discovery answers (kind to resource, scope, subresources, equivalent versions)
 // and gives each kind its schema.
 //

@@ -22,7 +22,7 @@ void Owners(const Node& owners) {
   for (const Node& owner : owners.Each()) {
     if (drops_repeats && !seen.insert(owner.Shown()).second) continue;
     for (const std::string_view field : {"apiVersion", "kind", "name", "uid"}) {
-      if (owner[field].IsEmpty()) owner[field].Required("must not be empty");
+      if (owner[field].IsEmpty()) owner[field].Required();
     }
     const Node version = owner["apiVersion"];
     if (version.Text().ends_with('/') || base::CountByte(version.Text(), '/') > 1)
@@ -54,7 +54,10 @@ void NamePrefix(const Node& prefix, Check name_rule) {
 }  // namespace
 
 void Metadata(const Node& metadata, Check name_rule, Check prefix_rule) {
-  if (const Node prefix = metadata["generateName"]) NamePrefix(prefix, prefix_rule);
+  if (const Node prefix = metadata["generateName"]) {
+    NamePrefix(prefix, prefix_rule);
+    if (metadata.Old()) NamePrefix(prefix, PathSegment);
+  }
   if (const Node name = metadata["name"]) name_rule(name);
   if (const Node ns = metadata["namespace"]) DnsLabel(ns);
   NonNegative(metadata["generation"]);

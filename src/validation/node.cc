@@ -16,9 +16,10 @@ namespace portcullis::validation {
 namespace {
 
 // The text for each Reason, in the order of that enum.
-constexpr std::string_view kReasons[] = {"Invalid value", "Invalid value",     "Required value",
-                                         "Forbidden",     "Unsupported value", "Duplicate value",
-                                         "Not found",     "Too long",          "Too many"};
+constexpr std::string_view kReasons[] = {
+    "Invalid value",     "Invalid value",   "Required value", "Forbidden",
+    "Unsupported value", "Duplicate value", "Not found",      "Too long",
+    "Too many",          "Too short",       "Too few"};
 
 Reason ReasonOf(base::ErrorCode code) {
   switch (code) {

@@ -54,7 +54,10 @@ bool HasPodLevelResources() {
 // Returns the Pod's total request or limit for `resource`, which is the most that it needs at any
 // one time. A sidecar counts together with all containers that start after it.
 Amount AmountOfPod(const doc::Value& spec, std::string_view side, std::string_view resource) {
-  if (HasPodLevelResources() && (resource == "cpu" || resource == "memory")) {
+  const bool has_own_amount =
+      resource == "cpu" || resource == "memory" ||
+      (resource.starts_with("hugepages-") && schema::TargetKubernetes() >= 38);
+  if (HasPodLevelResources() && has_own_amount) {
     if (const Amount own = AmountOf(spec, side, resource)) return own;
   }
   Amount running;

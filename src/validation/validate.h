@@ -24,7 +24,9 @@ enum class Reason : std::uint8_t {
   kDuplicate,
   kNotFound,
   kTooLong,
-  kTooMany
+  kTooMany,
+  kTooShort,
+  kTooFew
 };
 
 struct FieldError {

@@ -136,7 +136,7 @@ class Kubeconfigs(Scenario):
             ({"gitVersion": "v1.34.0"}, 1, ""),
             ({"gitVersion": "v1.37.0", "emulationMinor": "33"}, 0, ""),
             ({"gitVersion": "v1.28.0"}, 0, "using the rules of 1.30"),
-            ({"gitVersion": "v1.99.0"}, 1, "using the rules of 1.37"),
+            ({"gitVersion": "v1.99.0"}, 1, "using the rules of 1.38"),
         ):
             documents["/version"] = version
             self.cli("scan --pss baseline --kubeconfig config", status, note, absent="\0" if note else "known version")

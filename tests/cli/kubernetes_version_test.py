@@ -1,8 +1,9 @@
 """--kubernetes-version decides the APIs, fields, rules, CEL libraries and Pod Security version."""
 
+import shutil
 import sys
 
-from scenario import BINARY, ROOT, Scenario, deployment, native, obj, pod
+from scenario import BINARY, ROOT, Scenario, classic, deployment, native, obj, pod
 
 sys.path.insert(0, str(ROOT / "tests/record"))
 import version_cases
@@ -18,7 +19,7 @@ class Versions(Scenario):
 
     def test_flag_and_key(self) -> None:
         self.write("a.yaml", SERVICE)
-        self.cli("validate a.yaml --kubernetes-version 1.29", 2, "1.30, 1.31", "1.37")
+        self.cli("validate a.yaml --kubernetes-version 1.29", 2, "1.30, 1.31", "1.38")
         self.cli("validate a.yaml --kubernetes-version v1.34.2-eks-1", 1)
         self.write("portcullis.yaml", {"kubernetesVersion": "1.34"})
         self.cli("validate a.yaml", 1)
@@ -53,13 +54,13 @@ class Versions(Scenario):
 
     def test_recorded_verdicts(self) -> None:
         objects, recorded = version_cases.load(), version_cases.recorded()
-        self.assertEqual(len(recorded), 7)
+        self.assertEqual(len(recorded), 8)
         for version, letters in recorded.items():
             ours = version_cases.verdicts(BINARY, int(version.partition(".")[2]), objects)
             wrong = [
                 (one, errors)
                 for one, errors, letter in zip(objects, ours, letters, strict=True)
-                if bool(errors) == (letter == "y")
+                if letter == ("y" if errors else "n")
             ]
             self.assertEqual(wrong, [], version)
 
@@ -96,13 +97,69 @@ class Versions(Scenario):
         self.cli("validate a.yaml --kubernetes-version 1.30", 1, "added in Kubernetes 1.31")
         self.statuses("validate --strict", {32: 3, 33: 0}, pod(hostUsers=False))
 
+    def test_features_that_are_on_in_1_38(self) -> None:
+        stateful = {**deployment(), "kind": "StatefulSet"}
+        stateful["spec"]["updateStrategy"] = {"type": "Recreate"}
+        self.statuses("validate --strict", {37: 1, 38: 0}, stateful)
+        self.cli("validate a.yaml --strict", 0)
+        self.statuses("validate --strict", {37: 3, 38: 0}, pod(volumes=[{"name": "a", "emptyDir": {"mode": 0o1777}}]))
+        self.write("a.yaml", pod(containers=[{"name": "a", "image": "a", "hostCgroupNamespace": True}]))
+        self.cli("validate a.yaml --strict", 3, "Kubernetes 1.38 drops this field")
+
+    def test_a_new_expression_may_use_a_function_one_version_after_it_appears(self) -> None:
+        self.statuses("check", {37: 2, 38: 0}, *native("a", "[1].includes(1)"))
+        self.statuses("check", {38: 2}, *native("a", "cidr('10.0.0.0/8').isMask()"))
+        for environment in "k8s", "k8s-new-1.38":
+            self.cli(f"cel eval --env {environment} \"cidr('10.0.0.0/8').isMask()\"", 0, "true")
+            self.cli(f"cel eval --env {environment} \"cidr('10.0.0.1/8').isMask()\"", 0, "false")
+
+    def test_pod_security_checks_cgroups_in_every_version(self) -> None:
+        safe = {"allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]}, "runAsNonRoot": True}
+        safe["seccompProfile"] = {"type": "RuntimeDefault"}
+        plain = {"name": "a", "image": "a", "securityContext": safe}
+        mounts = {
+            mode: {"securityContext": safe | {"cgroupOptions": {"mountMode": mode}}}
+            for mode in ("ReadWrite", "ReadOnly")
+        }
+        containers = {"host": {"hostCgroupNamespace": True}, "writes": mounts["ReadWrite"], "reads": mounts["ReadOnly"]}
+        self.write("a.yaml", *(pod(name, containers=[plain | own]) for name, own in containers.items()))
+
+        def failing(policies: str) -> list[str]:
+            return sorted(name for _, name, result in self.verdicts(f"apply {policies} -r a.yaml") if result == "fail")
+
+        for level, expected in ("baseline", ["host"]), ("restricted", ["host", "writes"]):
+            for version in "v1.0", "v1.38", "latest":
+                self.assertEqual(failing(f"--pss {level}:{version}"), expected)
+                self.write("printed.yaml", self.cli(f"pss {level}:{version}", 0))
+                self.assertEqual(failing("printed.yaml"), expected)
+                for exclude, rest in ([], expected), ([{"controlName": "Host Namespaces"}], expected[1:]):
+                    settings = {"level": level, "version": version, "exclude": exclude}
+                    self.write("classic.yaml", classic("p", validate={"podSecurity": settings}))
+                    self.assertEqual(failing("classic.yaml"), rest)
+                    self.write("converted.yaml", self.cli("convert classic.yaml --max-objects 20", 0))
+                    self.assertEqual(failing("converted.yaml"), rest)
+
+    def test_a_baseline_outlives_the_rewording_of_an_error(self) -> None:
+        shutil.copytree(ROOT / "tests/data/compatibility/reworded-08a60ba9", self.root, dirs_exist_ok=True)
+        command = "validate new.yaml --crd crd.yaml --old old.yaml --baseline baseline.yaml --strict"
+        self.cli(command, 0, "10 ignored", absent="warning")
+        self.write("crd.yaml", self.read("crd.yaml").replace("minItems: 2", "minItems: 3"))
+        self.cli(command, 1, "Too few: 1: must have at least 3 items", "9 ignored")
+
+    def test_a_limit_range_counts_the_huge_pages_of_the_pod_itself(self) -> None:
+        limits = obj("v1", "LimitRange", "a", spec={"limits": [{"type": "Pod", "max": {"hugepages-2Mi": "4Mi"}}]})
+        workload = deployment()
+        workload["spec"]["template"]["spec"]["resources"] = {"limits": {"memory": "1Gi", "hugepages-2Mi": "4Mi"}}
+        self.write("policy.yaml", *native("a", "true"))
+        self.statuses("apply policy.yaml --check-pods -r", {37: 1, 38: 0}, limits, workload)
+
     def test_apis(self) -> None:
         spec = {"priorityLevelConfiguration": {"name": "a"}}
         self.statuses(
             "validate", {30: 0, 32: 1}, obj("flowcontrol.apiserver.k8s.io/v1beta3", "FlowSchema", "a", spec=spec)
         )
         self.cli("validate a.yaml --kubernetes-version 1.30", 0, "use flowcontrol.apiserver.k8s.io/v1 FlowSchema")
-        self.write("a.yaml", obj("resource.k8s.io/v1beta1", "DeviceClass", "a", spec={}))
+        self.write("a.yaml", obj("resource.k8s.io/v1beta2", "DeviceClass", "a", spec={}))
         self.cli("validate a.yaml", 1, "does not serve it by default; use resource.k8s.io/v1")
         binding = obj(
             "admissionregistration.k8s.io/v1", "MutatingAdmissionPolicyBinding", "a", spec={"policyName": "a"}

@@ -107,14 +107,14 @@ class NewerKubernetes(Repository):
         self.cli("validate cart", 0, NEWER)
 
     def test_policy_can_forbid_an_unknown_field(self):
-        self.write("new.yaml", pod(podNetwork="None", volumes=[{"name": "a", "future": {"size": 1}}]))
+        self.write("new.yaml", pod(futureNetwork="None", volumes=[{"name": "a", "future": {"size": 1}}]))
         self.write(
             "forbid.yaml",
-            validating("field", "!has(object.spec.podNetwork)"),
+            validating("field", "!has(object.spec.futureNetwork)"),
             validating("volume", "object.spec.volumes.all(v, has(v.emptyDir))"),
             classic("label", mutate=LABEL),
         )
-        unknown = 'unknown field "spec.podNetwork"'
+        unknown = 'unknown field "spec.futureNetwork"'
         self.cli("apply forbid.yaml -r new.yaml --kubernetes-version 1.99", 1, unknown, "fail: 2")
         self.cli("validate new.yaml --kubernetes-version 1.99", 1, unknown)
         environments = {"a": {"kubernetesVersion": "1.99", "resources": ["cart"]}, "b": {"resources": ["new.yaml"]}}

@@ -55,7 +55,7 @@ def test_mistyped_old_objects():
 
 
 def test_mistyped_custom_resources():
-    """The verdicts are those of kube-apiserver 1.37.2; tests/e2e/commands/validation.py compares many more."""
+    """The verdicts are those of kube-apiserver 1.38.0-rc.0; tests/e2e/commands/validation.py compares many more."""
     preserve = {"x-kubernetes-preserve-unknown-fields": True}
     crd = json.loads(json.dumps(CRDS[0]))
     properties = crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["spec"]["properties"]

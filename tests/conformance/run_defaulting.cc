@@ -16,6 +16,7 @@
 #include "doc/value.h"
 #include "json/json.h"
 #include "runner.h"
+#include "schema/kubernetes_version.h"
 #include "schema/schema.h"
 
 namespace portcullis::conformance {
@@ -26,6 +27,8 @@ namespace fs = std::filesystem;
 using doc::Value;
 
 constexpr std::size_t kShownBytes = 400;
+// The minor version of the server that answered the *.jsonl files.
+constexpr int kKubernetesOfLines = 37;
 
 std::string ReadAll(const fs::path& path) {
   std::ifstream file(path, std::ios::binary);
@@ -267,7 +270,9 @@ bool Run(const Options& options, Reporter& reporter) {
   std::sort(lines.begin(), lines.end());
   std::sort(cases.begin(), cases.end());
   std::size_t refused = 0;
+  schema::SetTargetKubernetes(kKubernetesOfLines);
   for (const fs::path& path : lines) RunLines(path, options, reporter, &refused);
+  schema::SetTargetKubernetes(schema::kNewestKubernetes);
   for (const fs::path& path : cases) RunCase(path, options, reporter);
   if (refused > 0) {
     reporter.Note(std::to_string(refused) + " refused objects are not part of the comparison");

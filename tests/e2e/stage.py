@@ -84,12 +84,12 @@ def use_ports(ports):
 
 
 @contextlib.contextmanager
-def api_server():
-    """An empty cluster."""
+def api_server(*overrides):
+    """An empty cluster. `overrides` are flags for the API server, as for shared_server."""
     if not os.access(BINARY, os.X_OK):
         sys.exit(f"no executable at {BINARY}: run ./dev build, or name one in PORTCULLIS")
     with contextlib.ExitStack() as stack:
-        cluster = Stage(stack.enter_context(shared_server()))
+        cluster = Stage(stack.enter_context(shared_server(*overrides)))
         stack.callback(cluster.close)
         cluster.world([{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "oracle-probe"}}])  # `settle` asks there
         yield cluster

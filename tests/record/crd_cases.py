@@ -72,6 +72,11 @@ type(self.port) == string ? self.port.endsWith('%') : self.port < 9
 self.timeout < duration('1h')
 self.?code.orValue('a') == 'a'
 isURL(self.code) && url(self.code).getHost() == 'a'
+url(self.code).getHostname().matches('^a') && url(self.code).getEscapedPath().contains(self.mode)
+url(self.code).getQuery().all(k, k == 'a')
+self.code.findAll('a+').all(p, p.contains(self.mode))
+self.code.split('-')[0].matches('^a')
+self.code.split('-').join('+').contains('a')
 isQuantity(self.code) && quantity(self.code) == quantity('1')
 cidr(self.code).containsIP(self.mode) && ip(self.code).family() == 4
 !format.dns1123Label().validate(self.code).hasValue()

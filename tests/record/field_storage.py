@@ -32,7 +32,9 @@ class Field(NamedTuple):
 def module_directory(module: str) -> pathlib.Path:
     """Downloads MODULE@VERSION through the Go module proxy, unless it is in Go's cache."""
     with tempfile.TemporaryDirectory() as empty:
-        done = subprocess.run(["go", "mod", "download", "-json", module], cwd=empty, capture_output=True, text=True)
+        # Go refuses a module that needs a newer toolchain, unless it may download that too.
+        command = ["env", "GOTOOLCHAIN=auto", "go", "mod", "download", "-json", module]
+        done = subprocess.run(command, cwd=empty, capture_output=True, text=True)
     if done.returncode:
         sys.exit(f"go mod download {module}: {done.stdout}{done.stderr}")
     return pathlib.Path(json.loads(done.stdout)["Dir"])

@@ -214,6 +214,8 @@ def has_cause(messages: list[str], field: str, message: str) -> bool:
         return True
     # The type of `self` has a random name, and `ask` keeps only the first line.
     message, *messages = (re.sub(r"selfType[\w.@]*", "selfType", text.split("\n")[0]) for text in (message, *messages))
+    # docs/differences.md#undeclared-references
+    message = re.sub(r"(undeclared reference to '[^']*')( \(did you mean .*\))?$", r"\1 (in container '')", message)
     reason, _, rest = message.partition(": ")
     if rest.startswith(("{", "[", "null")) or (field.endswith("nodePort") and rest.isdigit()):
         detail = rest[json.JSONDecoder().raw_decode(rest)[1] :]

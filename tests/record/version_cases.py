@@ -82,5 +82,5 @@ def verdicts(binary: str, minor: int, objects: list[Object]) -> list[list[str]]:
 
 
 def recorded() -> dict[str, str]:
-    """For each version a letter for each object: y if the server accepts it, n if not."""
+    """For each version a letter for each object: y if the server accepts it, n if not, - if it cannot tell."""
     return json.loads(VERDICTS.read_text()) if VERDICTS.exists() else {}

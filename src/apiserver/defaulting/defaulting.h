@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_APISERVER_DEFAULTING_DEFAULTING_H_
 #define PORTCULLIS_APISERVER_DEFAULTING_DEFAULTING_H_
 
-// What a Kubernetes 1.37 API server makes of a submitted object
+// What a Kubernetes 1.38 API server makes of a submitted object
 // (docs/spec/kubernetes-admission.md 1.2 and 5.4): pruning, canonical values, defaults of the
 // schema and of the server's code, additions of its built-in admission plug-ins. Policies in a
 // cluster see objects after this.

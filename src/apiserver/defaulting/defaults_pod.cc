@@ -2,6 +2,7 @@
 
 #include "apiserver/defaulting/rules.h"
 #include "functions/image_reference.h"
+#include "schema/version_table.h"
 
 namespace portcullis::apiserver {
 
@@ -89,10 +90,19 @@ void DefaultRequests(Fields& fields) {
   fields.Edit("resources", false, [&](Fields& edited) {
     edited.Edit("requests", true, [&](Fields& requests) {
       for (const doc::MapEntry& limit : limits->as_map()) {
-        requests.Default(limit.key.as_string(), limit.value);
+        // These two resources have only limits.
+        const std::string_view name = limit.key.as_string();
+        if (name != "swap" && name != "pids") requests.Default(name, limit.value);
       }
     });
+    if (edited.Get("requests").size() == 0) edited.Remove("requests");
   });
+}
+
+// The API server sets the protocol of a probe or hook in a Pod, but not in a Pod template.
+void DefaultHttpProtocol(Fields& fields) {
+  if (fields.workspace().is_pod && !schema::TargetLacks("H2CContainerProbe"))
+    fields.DefaultString("protocol", "HTTP1");
 }
 
 constexpr LiteralRule kContainerLiterals[] = {
@@ -113,6 +123,7 @@ constexpr HookRule kContainerHooks[] = {
     {"core.v1.Container", DefaultPullPolicy},
     {"core.v1.Container", DefaultRequests},
     {"core.v1.EphemeralContainer", DefaultPullPolicy},
+    {"core.v1.HTTPGetAction", DefaultHttpProtocol},
 };
 
 }  // namespace

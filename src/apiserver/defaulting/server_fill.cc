@@ -14,6 +14,7 @@
 #include "apiserver/defaulting/rules.h"
 #include "apiserver/defaulting/steps.h"
 #include "schema/generated_names.h"
+#include "schema/version_table.h"
 
 namespace portcullis::apiserver {
 
@@ -62,6 +63,8 @@ bool Contains(const List& list, std::string_view name) {
 
 bool HasGeneration(const schema::Kind& kind) {
   if (kind.custom) return true;
+  if (kind.kind == "ClusterTrustBundle" || kind.kind == "PodCertificateRequest")
+    return schema::TargetKubernetes() >= 38;
   return kind.group != "policy" || kind.kind != "Eviction" ? Contains(kGenerations, kind.kind)
                                                            : false;
 }
@@ -146,7 +149,8 @@ void PrepareNamespace(Fields& fields, const ServerFacts&) {
 void PrepareNode(Fields& fields, const ServerFacts&) {
   fields.Edit("spec", false, [](Fields& spec) {
     spec.Remove("configSource");
-    spec.Remove("podPreemptionPolicy");
+    if (schema::TargetLacks("InPlacePodVerticalScalingSchedulerPreemption"))
+      spec.Remove("podPreemptionPolicy");
   });
   fields.Edit("status", false, [](Fields& status) { status.Remove("config"); });
 }
@@ -162,7 +166,7 @@ void PrepareLease(Fields& fields, const ServerFacts&) {
 void PrepareSlice(Fields& fields, const ServerFacts&) {
   fields.Edit("spec", false, [](Fields& spec) {
     spec.Remove("partitionTypeAttribute");
-    spec.Remove("skipNodeOperations");
+    if (schema::TargetLacks("DRAOptionalNodeOperations")) spec.Remove("skipNodeOperations");
   });
 }
 

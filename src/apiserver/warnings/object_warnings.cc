@@ -65,14 +65,6 @@ void NamedTemplate(const Change& change, WarningList& out) {
   Template(change, out);
 }
 
-// Go parity: an update looks at the template that was.
-void ReplicationController(const Change& change, WarningList& out) {
-  WarnAboutName(change, kPodNames, out);
-  if (!change.Changed("spec")) return;
-  const Field& seen = change.update ? change.old : change.object;
-  WarnAboutPod(seen.At("spec").At("template"), true, out);
-}
-
 void DaemonSet(const Change& change, WarningList& out) {
   const Change spec{change.object.At("spec"), change.old.At("spec"), change.update};
   if (spec.Changed("template")) WarnAboutPod(spec.object.At("template"), true, out);
@@ -378,6 +370,14 @@ void Finalizers(const Change& change, WarningList& out) {
   }
 }
 
+void DeviceTaintRule(const Change& change, WarningList& out) {
+  const Field selector = change.object.At("spec").At("deviceSelector");
+  if (schema::TargetKubernetes() < 38 || !selector.present() || !selector.Entries().empty()) return;
+  out.Add(selector.path(),
+          "an empty selector matches every device from every driver in the cluster; set `all: "
+          "true` to make this explicit and silence this warning");
+}
+
 struct KindRule {
   std::string_view group;
   std::string_view kind;
@@ -387,7 +387,7 @@ struct KindRule {
 constexpr KindRule kRules[] = {
     {"", "Pod", Pod},
     {"", "PodTemplate", PodTemplate},
-    {"", "ReplicationController", ReplicationController},
+    {"", "ReplicationController", NamedTemplate},
     {"", "Service", Service},
     {"", "PersistentVolumeClaim", PersistentVolumeClaim},
     {"", "PersistentVolume", PersistentVolume},
@@ -406,6 +406,7 @@ constexpr KindRule kRules[] = {
     {"networking.k8s.io", "Ingress", Ingress},
     {"networking.k8s.io", "NetworkPolicy", NetworkPolicy},
     {"node.k8s.io", "RuntimeClass", RuntimeClass},
+    {"resource.k8s.io", "DeviceTaintRule", DeviceTaintRule},
     {"storage.k8s.io", "CSIDriver", CsiDriver},
     {"storage.k8s.io", "CSIStorageCapacity", CsiStorageCapacity},
     {"storage.k8s.io", "StorageClass", StorageClass},

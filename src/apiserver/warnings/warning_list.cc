@@ -30,7 +30,8 @@ constexpr OldLabel kOldLabels[] = {
     {"app.kubernetes.io/created-by", "deprecated since v1.9"},
     {"scheduler.alpha.kubernetes.io/preferAvoidPods",
      "deprecated since v1.22; use Taints and Tolerations instead"},
-    {"node-role.kubernetes.io/master", "use \"node-role.kubernetes.io/control-plane\" instead"},
+    {"node-role.kubernetes.io/master",
+     "deprecated since v1.20; use \"node-role.kubernetes.io/control-plane\" instead"},
 };
 
 // Decimal octets may carry leading zeros here, which they must not in strict addresses.
@@ -192,7 +193,7 @@ void WarningList::Cidr(const Field& field) {
 void WarningList::Fraction(const Field& field) {
   if (!field.present() || !field.value().is_string()) return;
   const auto quantity = schema::Quantity::Parse(field.value().as_string());
-  if (!quantity.ok() || quantity->MilliValue() % 1000 == 0) return;
+  if (!quantity.ok() || !quantity->HasFraction()) return;
   Add(field.path(), "fractional byte value " +
                         go::GoQuote(schema::Quantity::Canonical(field.value().as_string())) +
                         " is invalid, must be an integer");

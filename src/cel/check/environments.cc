@@ -53,6 +53,7 @@ constexpr std::array kKubernetesLibraries = {
     Gate{[]() -> const Library& { return KubernetesSemverLibrary(); }, 33, kNever},
     Gate{[]() -> const Library& { return ListsLibrary(); }, 34, kNever},
     Gate{[]() -> const Library& { return KubernetesListsLibrary(1); }, 37, kNever},
+    Gate{[]() -> const Library& { return NetworkExtLibrary(); }, 38, kNever},
     Gate{[]() -> const Library& { return KubernetesCosts(); }, 0, kNever},
 };
 

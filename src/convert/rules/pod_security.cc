@@ -189,6 +189,8 @@ std::vector<Check> PodSecurityChecks(const Value& settings, const Selection& sel
       images.insert(images.end(), own.begin(), own.end());
       covers_pod = covers_pod || own.empty();
     }
+    // An entry for host namespaces may not name images, so it covers the containers too.
+    if (covers_pod && name == "pss-host-namespaces") continue;
     ControlVariables variables(MapAt(policy, "spec"), PodHolders(selection), view);
     if (covers_pod || !images.empty())
       variables.Exclude(images, covers_pod, "Checked" + std::to_string(++excluded));

@@ -24,6 +24,28 @@
       data: apiserver-2026-12
       when: {policies.**.expression: "*object.*[dyn(1)]*"}
       answer: "no such key: 1"
+- id: nan-order
+  about: "A native policy compares NaN, as in `double('NaN') > 10.0`"
+  peer: Kubernetes 1.37 ends in an error too, but in 1.38 the comparison is false
+  what: If a native policy compares NaN with `<`, `<=`, `>` or `>=`, the expression ends in an error in Portcullis, and the policy's `failurePolicy` decides
+  reason: A false comparison would let the string `NaN` pass a limit such as `!(double(value) > 10.0)`
+  advice: "Before you compare a number that a user wrote as a string, test that it equals itself, as in `double(value) == double(value)`"
+  directions: [admits-more, denies-more]
+  scope: offline
+- id: undeclared-references
+  about: The error for an unknown name in a CEL expression
+  peer: Kubernetes 1.38 leaves that ending out, and may suggest a similar name
+  what: "Portcullis's error for an unknown name ends with `(in container '')`, as in `undeclared reference to 'objct' (in container '')`"
+  reason: Kyverno and Kubernetes 1.37 word the error in this way
+  directions: [other-message]
+  scope: offline
+- id: cost-of-errors
+  about: The cost of an expression that ends in an error
+  peer: Kubernetes 1.38 charges a different cost for some of these expressions
+  what: If a part of a native policy's expression ends in an error, Portcullis charges the cost that Kubernetes 1.37 charges
+  reason: The cost changes a verdict only if the expression is also close to its cost limit
+  directions: [admits-more, denies-more]
+  scope: offline
 - id: unbound-policies
   about: A native policy without a binding
   peer: The API server does not evaluate the policy

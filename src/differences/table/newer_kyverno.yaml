@@ -35,7 +35,7 @@
   request: "[' error: ', ' failed: '].all(word, said.contains('Policy ' + rule.policy + word))"
 - id: newest-pod-security
   about: A `podSecurity` rule with the version `latest`
-  what: "At the version `latest`, a `podSecurity` rule in Portcullis follows the Pod Security Standards of Kubernetes 1.37. A Pod with `hostUsers: false` may run as root, and under `baseline` it may have an unmasked `/proc`. The sysctls `net.ipv4.tcp_notsent_lowat` and `net.ipv4.tcp_slow_start_after_idle` are allowed"
+  what: "At the version `latest`, a `podSecurity` rule in Portcullis follows the Pod Security Standards of Kubernetes 1.38. A Pod with `hostUsers: false` may run as root, and under `baseline` it may have an unmasked `/proc`. The sysctls `net.ipv4.tcp_notsent_lowat` and `net.ipv4.tcp_slow_start_after_idle` are allowed"
   peer: "Kyverno 1.19.0 denies all of these, and Kyverno 1.19.2 makes the same allowance for `hostUsers: false`"
   reason: A rule at `latest` should agree with Kubernetes' own Pod Security admission
   advice: "To go on denying these Pods, set `version: v1.32` in the rule"
@@ -43,6 +43,12 @@
   policy: >-
     rule.family == 'classic' && rule.fields.exists(f, f.path == 'validate/podSecurity/level') &&
     !rule.fields.exists(f, f.path == 'validate/podSecurity/version' && type(f.value) == string && f.value.matches('^v1[.]([12]?[0-9]|3[0-4])$'))
+- id: pod-security-cgroups
+  about: A `podSecurity` rule and a container's cgroup settings
+  what: "At every version, a `podSecurity` rule in Portcullis denies a container with `hostCgroupNamespace: true`, unless you exclude the control `Host Namespaces`. Under `restricted`, it also denies a `securityContext.cgroupOptions.mountMode` other than `ReadOnly`, and no control name excludes that. Both fields are alpha in Kubernetes 1.38"
+  peer: Kyverno 1.19 does not know these fields, and admits the Pod
+  reason: Kubernetes' own Pod Security admission denies such a Pod at every version
+  directions: [denies-more]
 - id: cron-weekday
   about: The weekday in the result of `time_to_cron` and `time.toCron`
   what: The functions `time_to_cron` and `time.toCron` write `*` as the weekday of a schedule in Portcullis, as in `0 10 30 3 *`

@@ -12,6 +12,7 @@
 #include "base/join.h"
 #include "base/text.h"
 #include "baseline/digests.h"
+#include "baseline/stored_wording.h"
 #include "doc/path.h"
 #include "engine/validate_object.h"
 #include "json/json.h"
@@ -281,7 +282,8 @@ std::string ValidationDigest(const policy::ResultRow& row, const doc::Value& obj
   const ValidationError kind = report::ValidationErrorOf(row);
   const bool hides =
       kind == ValidationError::kUndecodable || kind == ValidationError::kRulesSkipped;
-  const std::string wrong = report::WhatIsWrong(row.message);
+  const std::string wrong =
+      baseline::InStoredWording(report::WhatIsWrong(row.message), object, row.path);
   return hides ? baseline::ObjectDigest(object, wrong) : baseline::ShortDigest(wrong);
 }
 

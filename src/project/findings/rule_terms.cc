@@ -27,7 +27,7 @@ constexpr std::string_view kPodSecurityFields =
     " containers initContainers ephemeralContainers securityContext capabilities add drop "
     "privileged allowPrivilegeEscalation runAsUser runAsNonRoot procMount seccompProfile "
     "appArmorProfile seLinuxOptions type user role sysctls windowsOptions hostProcess hostNetwork "
-    "hostPID hostIPC ports hostPort volumes hostPath ";
+    "hostPID hostIPC hostCgroupNamespace cgroupOptions mountMode ports hostPort volumes hostPath ";
 
 bool IsWordCharacter(char c) {
   return base::IsDigit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');

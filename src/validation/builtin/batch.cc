@@ -69,7 +69,7 @@ void SuccessRule(const Node& rule, std::int64_t completions) {
 void JobIndexes(const Node& spec) {
   const Node failed = spec["maxFailedIndexes"];
   const Node per_index = spec["backoffLimitPerIndex"];
-  if (failed && !per_index) per_index.Required("when maxFailedIndexes is specified");
+  if (failed && !per_index) per_index.Required("must be set when maxFailedIndexes is set");
   if (spec["completionMode"] != "Indexed") {
     for (const Node& field : {per_index, failed, spec["successPolicy"]}) {
       if (field) field.Invalid("requires indexed completion mode");
@@ -197,6 +197,7 @@ void CronJob(const Node& object) {
 
 constexpr Rule kBatchRows[] = {
     {"Job", Job},
+    {"Job JobTemplateSpec", PodGroupAnnotations},
     {"JobSpec",
      "parallelism completions activeDeadlineSeconds backoffLimit ttlSecondsAfterFinished "
      "backoffLimitPerIndex maxFailedIndexes",

@@ -156,6 +156,14 @@ void HeaderName(const Node& name) {
       "regex used for validation is '[-A-Za-z0-9]+')");
 }
 
+void Http2Request(const Node& action) {
+  const Node protocol = action["protocol"];
+  if (protocol != "HTTP2") return;
+  if (action["scheme"] != "HTTP") return protocol.Invalid("is only supported with HTTP (H2C)");
+  if (!action["host"].IsEmpty())
+    action["host"].Invalid(R"(must be empty when `protocol` is "HTTP2")");
+}
+
 void Probe(const Node& probe) {
   OneType(probe, "exec httpGet tcpSocket grpc", "handler");
   const Node grace = probe["terminationGracePeriodSeconds"];
@@ -243,6 +251,9 @@ constexpr Rule kContainerRows[] = {
     {"ExecAction", "command", kRequired},
     {"HTTPGetAction TCPSocketAction GRPCAction", "port", kAlways, Port},
     {"HTTPGetAction", "scheme", kAlways, "HTTP HTTPS"},
+    {"HTTPGetAction", "protocol", kIfSet, "HTTP1 HTTP2"},
+    {"HTTPGetAction", Http2Request},
+    {"GRPCAction", "mode", kIfSet, "Plaintext TLS"},
     {"HTTPHeader", "name", kAlways, HeaderName},
 };
 

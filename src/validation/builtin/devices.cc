@@ -65,19 +65,34 @@ void DeviceTolerationValue(const Node& toleration) {
     value.Invalid("must be empty for operator `Exists`");
 }
 
-void DeviceAttribute(const Node& attribute) {
+// Checks the name of a device's attribute or capacity, without its domain.
+void DeviceIdentifier(const Node& name) {
   constexpr std::size_t kLongestName = 32;
+  if (name.Text().size() > kLongestName) name.TooLong(kLongestName);
+  if (!MatchesPattern(name.Text(), "[A-Za-z_][A-Za-z0-9_]*"))
+    name.Invalid(
+        "a valid C identifier must start with alphabetic character or '_', followed by a string of "
+        "alphanumeric characters or '_' (e.g. 'my_name',  or 'MY_NAME',  or 'MyName', regex used "
+        "for validation is '[A-Za-z_][A-Za-z0-9_]*')");
+}
+
+void DeviceAttribute(const Node& attribute) {
   const std::vector<std::string_view> parts = Split(attribute.Text(), '/');
   if (parts.size() != 2 || parts[0].empty() || parts[1].empty())
     return attribute.Invalid(
         "a fully qualified name must be a domain and a name separated by a slash");
   CsiDriver(attribute.With(parts[0]));
-  if (parts[1].size() > kLongestName) attribute.TooLong(kLongestName);
-  if (!MatchesPattern(parts[1], "[A-Za-z_][A-Za-z0-9_]*"))
-    attribute.With(parts[1]).Invalid(
-        "a valid C identifier must start with alphabetic character or '_', followed by a string of "
-        "alphanumeric characters or '_' (e.g. 'my_name',  or 'MY_NAME',  or 'MyName', regex used "
-        "for validation is '[A-Za-z_][A-Za-z0-9_]*')");
+  DeviceIdentifier(attribute.With(parts[1]));
+}
+
+void CapacityRequests(const Node& requests) {
+  if (schema::TargetKubernetes() < 38 || requests.IsUnchanged()) return;
+  MaxItems<32>(requests);
+  for (const Node& amount : requests.Each()) {
+    const Check name_rule = HasPart(amount.name(), "/") ? DeviceAttribute : DeviceIdentifier;
+    name_rule(amount.With(amount.name()));
+    NonNegative(amount);
+  }
 }
 
 void ConstrainedAttribute(const Node& constraint) {
@@ -120,8 +135,7 @@ void MustBeSet(const Node& node) {
 }
 
 void ClassResourceName(const Node& name) {
-  if (!schema::TargetLacks("DRAExtendedResource") && !IsExtendedResource(name.Text()))
-    name.Invalid("must be a valid extended resource name");
+  if (!IsExtendedResource(name.Text())) name.Invalid("must be a valid extended resource name");
 }
 
 void ClaimMetadata(const Node& metadata) {
@@ -145,6 +159,7 @@ constexpr Rule kDeviceRows[] = {
     {"ExactDeviceRequest DeviceSubRequest", "allocationMode", kAlways, "All ExactCount"},
     {"ExactDeviceRequest DeviceSubRequest", DeviceCount},
     {"ExactDeviceRequest DeviceSubRequest DeviceClassSpec", "selectors", kIfSet, MaxItems<32>},
+    {"CapacityRequirements", "requests", kIfSet, CapacityRequests},
     {"DeviceSelector", "cel", kAlways, MustBeSet},
     {"CELDeviceSelector", "expression", kAlways, SelectorSyntax},
     {"DeviceToleration", "key", kIfFilled, QualifiedName},
@@ -160,6 +175,9 @@ constexpr Rule kDeviceRows[] = {
     {"OpaqueDeviceConfiguration", "parameters", kAlways, DriverParameters},
     {"DeviceClassSpec", "config", kIfSet, MaxItems<32>},
     {"DeviceClassSpec", "extendedResourceName", kIfSet, ClassResourceName},
+    // The API server drops this field, because its feature gate is off by default.
+    {"DeviceClassSpec", "extendedResourceRequest", kIfSet,
+     [](const Node& request) { request.DropErrors(); }},
     {"ResourceClaimTemplateSpec", "metadata", kIfSet, ClaimMetadata},
 };
 

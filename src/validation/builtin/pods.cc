@@ -115,6 +115,34 @@ void ContainersInPod(const Node& spec) {
   });
 }
 
+// Checks each container's stop signal against the signals of the Pod's operating system.
+void StopSignals(const Node& spec) {
+  constexpr std::string_view kOfLinux =
+      "SIGABRT SIGALRM SIGBUS SIGCHLD SIGCLD SIGCONT SIGFPE SIGHUP SIGILL SIGINT SIGIO SIGIOT "
+      "SIGKILL SIGPIPE SIGPOLL SIGPROF SIGPWR SIGQUIT SIGRTMAX SIGRTMAX-1 SIGRTMAX-10 SIGRTMAX-11 "
+      "SIGRTMAX-12 SIGRTMAX-13 SIGRTMAX-14 SIGRTMAX-2 SIGRTMAX-3 SIGRTMAX-4 SIGRTMAX-5 SIGRTMAX-6 "
+      "SIGRTMAX-7 SIGRTMAX-8 SIGRTMAX-9 SIGRTMIN SIGRTMIN+1 SIGRTMIN+10 SIGRTMIN+11 SIGRTMIN+12 "
+      "SIGRTMIN+13 SIGRTMIN+14 SIGRTMIN+15 SIGRTMIN+2 SIGRTMIN+3 SIGRTMIN+4 SIGRTMIN+5 SIGRTMIN+6 "
+      "SIGRTMIN+7 SIGRTMIN+8 SIGRTMIN+9 SIGSEGV SIGSTKFLT SIGSTOP SIGSYS SIGTERM SIGTRAP SIGTSTP "
+      "SIGTTIN SIGTTOU SIGURG SIGUSR1 SIGUSR2 SIGVTALRM SIGWINCH SIGXCPU SIGXFSZ";
+  ForEachContainer(spec, [&](const Node& container) {
+    const Node signal = container["lifecycle"]["stopSignal"];
+    if (!signal) return;
+    const Node os = spec["os"];
+    if (!os) return signal.Forbidden("may not be set for containers with empty `spec.os.name`");
+    const std::string_view signals = os["name"] == "windows" ? "SIGKILL SIGTERM" : kOfLinux;
+    if (!IsOneOf(signal.Text(), signals)) signal.NotSupported(signals);
+  });
+}
+
+// Checks `podNetwork`, whose feature gate is off by default. The API server then drops the value
+// Default, and rejects every other value.
+void PodNetwork(const Node& network) {
+  if (network == "Default") return;
+  network.Forbidden("the NetworkIsolatedPods feature gate is disabled");
+  if (network != "Isolated") network.NotSupported("Default Isolated");
+}
+
 // Adds the container's host ports to `taken`, and reports those that are already there.
 void ClaimHostPorts(const Node& container, absl::flat_hash_set<std::string>& taken) {
   for (const Node& port : container["ports"].Each()) {
@@ -283,7 +311,9 @@ constexpr Rule kPodRows[] = {
     {"PodSpec", VolumeReferences},
     {"PodSpec", EnvFileVolumes},
     {"PodSpec", ContainersInPod},
+    {"PodSpec", StopSignals},
     {"PodSpec", HostPorts},
+    {"PodSpec", "podNetwork", kIfSet, PodNetwork},
     {"PodSpec", PodDns},
     {"PodSpec", HostnameOverride},
     {"PodResourceClaim", "name", kRequired, DnsLabel},

@@ -40,6 +40,7 @@ void ResourceName(const Node& name) {
 }
 
 void PodResourceName(const Node& name) {
+  if (name == "pids") return name.Forbidden("requires the PerPodPIDLimit feature gate");
   ResourceName(name);
   if (!name.HasErrors() && !IsCpuOrMemory(name.Text()) && !name.Text().starts_with(kHugePages))
     name.NotSupported("cpu hugepages- memory");
@@ -49,7 +50,7 @@ void ResourceAmount(const Node& amount) {
   NonNegative(amount);
   if (IsCpuOrMemory(amount.name())) return;
   const bool counted = IsOneOf(amount.name(), kObjectCounts) || IsExtendedResource(amount.name());
-  if (counted && amount.Amount().MilliValue() % 1000 != 0) amount.Invalid("must be an integer");
+  if (counted && amount.Amount().HasFraction()) amount.Invalid("must be an integer");
 }
 
 // Checks that an amount of huge pages is a multiple of the page size in its name.
@@ -124,6 +125,19 @@ void CoversContainers(const Node& spec, std::string_view list) {
   }
 }
 
+// Checks that no init container has a higher limit than the Pod. An update may keep such a limit.
+void InitContainerLimits(const Node& spec) {
+  if (schema::TargetLacks("PodLevelResourcesFixInitContainerLimits")) return;
+  for (const Node& container : spec["initContainers"].Each()) {
+    for (const Node& own : container["resources"]["limits"].Each()) {
+      const Node limit = spec["resources"]["limits"][own.name()];
+      if (!limit || (own.IsUnchanged() && limit.IsUnchanged())) continue;
+      if (own.Amount().Compare(limit.Amount()) > 0)
+        own.Invalid(Cat("must be less than or equal to pod limits of ", limit.Text()));
+    }
+  }
+}
+
 void PodResources(const Node& spec) {
   const Node resources = spec["resources"];
   if (!resources) return;
@@ -131,6 +145,7 @@ void PodResources(const Node& spec) {
   Requirements(resources, resources["limits"], PodResourceName);
   CoversContainers(spec, "requests");
   CoversContainers(spec, "limits");
+  InitContainerLimits(spec);
   for (const Node& container : spec["containers"].Each()) {
     for (const Node& own : container["resources"]["limits"].Each()) {
       const Node limit = resources["limits"][own.name()];
@@ -221,7 +236,15 @@ void LimitType(const Node& item) {
       type == "Pod" || type == "Container" ? ContainerResourceName : ResourceName;
   for (const std::string_view list :
        {"max", "min", "default", "defaultRequest", "maxLimitRequestRatio"}) {
-    for (const Node& amount : item[list].Each()) name_rule(amount.With(amount.name()));
+    for (const Node& amount : item[list].Each()) {
+      if (IsOneOf(amount.name(), "swap pids")) {
+        amount.Forbidden(
+            Cat(amount.name(),
+                " may only be specified in pod and container limits, not in a LimitRange"));
+      } else {
+        name_rule(amount.With(amount.name()));
+      }
+    }
   }
   if (type == "Pod")
     ForbidFields(item, "default defaultRequest", "may not be specified when `type` is 'Pod'");

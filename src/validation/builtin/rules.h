@@ -87,6 +87,9 @@ bool HasDeviceExpression(const Node& node);
 void SignerName(const Node& name);
 void DownwardField(const Node& reference, std::string_view supported);
 NameSet ContainerNames(const Node& pod_spec);
+// Checks that the two annotations that name the scheduling group of a workload's Pods are set
+// together. `owner` is the workload, or a CronJob's template of a Job.
+void PodGroupAnnotations(const Node& owner);
 void TemplateMatches(const Node& selector, const Node& pod_template);
 
 template <typename Visit>

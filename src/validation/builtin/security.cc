@@ -45,6 +45,13 @@ void LocalhostProfile(const Node& profile) {
   if (name.Text().size() > 4095) name.TooLong(4095);
 }
 
+// Checks `seccompProfile.oci`. The API server does not drop this field while its feature gate is
+// off, and does not support the type that it needs.
+void OciProfile(const Node& profile) {
+  if (profile["oci"] && profile["type"] != "OCI")
+    profile["oci"].With("").Invalid(R"(may only be specified when `type` is "OCI")");
+}
+
 void SysctlName(const Node& name) {
   constexpr std::string_view kPattern =
       R"(^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[\./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?$)";
@@ -245,6 +252,7 @@ constexpr Rule kSecurityRows[] = {
     {"AppArmorProfile", "type", kRequired, "Localhost RuntimeDefault Unconfined",
      "type is required when appArmorProfile is set"},
     {"SeccompProfile AppArmorProfile", LocalhostProfile},
+    {"SeccompProfile", OciProfile},
     {"WindowsSecurityContextOptions", "gmsaCredentialSpecName", kIfSet, Subdomain},
     {"WindowsSecurityContextOptions", "gmsaCredentialSpec", kIfSet, CredentialSpec},
     {"WindowsSecurityContextOptions", "runAsUserName", kIfSet, WindowsUser},

@@ -23,9 +23,7 @@ void Capacity(const Node& capacity) {
   if (!capacity) capacity.Required();
   if (!capacity["storage"] || capacity.Count() > 1) capacity.NotSupported("storage");
   for (const Node& amount : capacity.Each()) {
-    if (amount.Amount().Sign() < 0)
-      amount.With(doc::Value::Int(amount.Amount().Value()))
-          .Invalid("must be a valid resource quantity");
+    if (amount.Amount().Sign() < 0) amount.Invalid("must be a valid resource quantity");
     Positive(amount);
   }
 }

@@ -77,7 +77,20 @@ void ImmutableDataUpdate(const Node& object) {
   }
 }
 
+// Checks that an update keeps the annotations that name the scheduling group of a workload's Pods.
+void FixedPodGroup(const Node& workload) {
+  if (schema::TargetKubernetes() < 38) return;
+  const Node annotations = workload["metadata"]["annotations"];
+  for (const std::string_view key :
+       {"scheduling.k8s.io/workload-name", "scheduling.k8s.io/group-template-name",
+        "scheduling.k8s.io/parent-compositepodgroup"}) {
+    if (key.ends_with("/parent-compositepodgroup") && workload["kind"] != "Job") continue;
+    if (Changed(annotations.Key(key))) annotations.Key(key).Invalid(kImmutable);
+  }
+}
+
 void JobUpdate(const Node& job) {
+  FixedPodGroup(job);
   const Node spec = job["spec"];
   const Node completions = spec["completions"];
   if (spec["completionMode"] != "Indexed") {
@@ -193,7 +206,9 @@ void PodUpdate(const Node& pod) {
       "`spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`"
       "spec.tolerations` (only additions to existing "
       "tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was "
-      "previously negative)");
+      "previously negative),`spec.schedulingGates` (only deletions of existing scheduling "
+      "gates),`spec.nodeSelector` (only additions, and only while the pod has scheduling "
+      "gates),`spec.affinity.nodeAffinity` (only while the pod has scheduling gates)");
 }
 
 void ServiceUpdate(const Node& service) {
@@ -291,14 +306,6 @@ void QuotaUpdate(const Node& quota) {
   if (Names(scopes) != Names(Stored(scopes))) Immutable(scopes);
 }
 
-void PriorityUpdate(const Node& object) {
-  if (Changed(object["value"])) object["value"].Forbidden("may not be changed in an update.");
-}
-
-void DriverUpdate(const Node& driver) {
-  Immutable(driver["spec"]["attachRequired"].Named("attachedRequired"));
-}
-
 void AttributesClassUpdate(const Node& object) {
   for (const std::string_view field : {"driverName", "parameters"}) {
     if (Changed(object[field]))
@@ -334,7 +341,8 @@ struct UpdateRule {
 };
 
 constexpr UpdateRule kUpdateRules[] = {
-    {"Deployment ReplicaSet DaemonSet", "spec.selector"},
+    {"Deployment ReplicaSet", "spec.selector", FixedPodGroup},
+    {"DaemonSet", "spec.selector"},
     {"StatefulSet",
      "spec.selector spec.volumeClaimTemplates spec.serviceName spec.podManagementPolicy"},
     {"Job",
@@ -352,13 +360,13 @@ constexpr UpdateRule kUpdateRules[] = {
     {"StorageClass", "parameters provisioner reclaimPolicy volumeBindingMode"},
     {"RoleBinding ClusterRoleBinding", "roleRef"},
     {"ResourceQuota", "", QuotaUpdate},
-    {"PriorityClass", "preemptionPolicy", PriorityUpdate},
+    {"PriorityClass", "value preemptionPolicy"},
     {"CustomResourceDefinition", "spec.scope spec.names.kind spec.group spec.names.plural"},
     {"EndpointSlice", "addressType"},
     {"IngressClass", "spec.controller"},
     {"RuntimeClass", "handler"},
     {"ResourceClaim ResourceClaimTemplate", "spec"},
-    {"CSIDriver", "spec.volumeLifecycleModes", DriverUpdate},
+    {"CSIDriver", "spec.volumeLifecycleModes spec.attachRequired"},
     {"VolumeAttributesClass", "", AttributesClassUpdate},
     {"ServiceCIDR", "", ServiceRangeUpdate},
     {"Event", "", EventUpdate},

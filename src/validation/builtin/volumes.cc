@@ -39,6 +39,11 @@ void FileMode(const Node& mode) {
     mode.Invalid("must be a number between 0 and 0777 (octal), both inclusive");
 }
 
+void DirectoryMode(const Node& mode) {
+  if (mode.Int() < 0 || mode.Int() > 01777)
+    mode.Invalid("must be a number between 0 and 01777 (octal), both inclusive");
+}
+
 // Checks the path of a file in a volume. The kubelet reserves names that start with "..".
 void FilePath(const Node& path) {
   RelativePath(path);
@@ -230,6 +235,7 @@ constexpr Rule kVolumeRows[] = {
     {"Volume", Volume},
     {"Volume PersistentVolumeSpec", IscsiInterface},
     {"EmptyDirVolumeSource", "sizeLimit", kIfSet, SizeLimit},
+    {"EmptyDirVolumeSource", "mode", kIfSet, DirectoryMode},
     {"HostPathVolumeSource LocalVolumeSource", "path", kRequired, NoBacksteps},
     // The leading space in the list of values makes the empty string an allowed value.
     {"HostPathVolumeSource", "type", kIfSet,
@@ -238,6 +244,11 @@ constexpr Rule kVolumeRows[] = {
     {"ConfigMapVolumeSource ConfigMapProjection SecretProjection", "name", kRequired},
     {"SecretVolumeSource ConfigMapVolumeSource DownwardAPIVolumeSource ProjectedVolumeSource",
      "defaultMode", kIfSet, FileMode},
+    {"SecretVolumeSource ConfigMapVolumeSource DownwardAPIVolumeSource ProjectedVolumeSource",
+     "defaultUser", kIfSet, Between<0, INT32_MAX>},
+    {"KeyToPath DownwardAPIVolumeFile ServiceAccountTokenProjection ClusterTrustBundleProjection "
+     "PodCertificateProjection",
+     "user", kIfSet, Between<0, INT32_MAX>},
     {"KeyToPath", "key", kRequired},
     {"KeyToPath DownwardAPIVolumeFile ServiceAccountTokenProjection ClusterTrustBundleProjection",
      "path", kRequired, FilePath},

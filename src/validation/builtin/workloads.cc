@@ -80,10 +80,13 @@ void DaemonSetStrategy(const Node& strategy) {
 void StatefulSetStrategy(const Node& strategy) {
   const Node type = strategy["type"];
   const Node rolling = strategy["rollingUpdate"];
-  if (type != "RollingUpdate" && type != "OnDelete")
-    type.Unnamed().Invalid("must be 'RollingUpdate' or 'OnDelete'");
-  if (type == "OnDelete" && rolling)
-    rolling.Invalid("only allowed for updateStrategy 'RollingUpdate'");
+  const bool can_recreate = !schema::TargetLacks("StatefulSetRecreateStrategy");
+  if (type == "OnDelete" || (type == "Recreate" && can_recreate)) {
+    if (rolling) rolling.Invalid("only allowed for updateStrategy 'RollingUpdate'");
+  } else if (type != "RollingUpdate") {
+    type.Unnamed().Invalid(can_recreate ? "must be 'RollingUpdate', 'OnDelete', or 'Recreate'"
+                                        : "must be 'RollingUpdate' or 'OnDelete'");
+  }
   if (const Node most = rolling["maxUnavailable"]; most && NumberOrPercent(most) == 0)
     most.Invalid("cannot be 0");
 }
@@ -154,6 +157,7 @@ void DisruptionBudget(const Node& spec) {
 
 constexpr Rule kWorkloadRows[] = {
     {"Deployment ReplicaSet StatefulSet DaemonSet", Workload},
+    {"Deployment ReplicaSet", PodGroupAnnotations},
     {"DeploymentSpec", "replicas minReadySeconds revisionHistoryLimit progressDeadlineSeconds",
      kIfSet, NonNegative},
     {"DeploymentSpec", ProgressDeadline},
@@ -196,6 +200,19 @@ constexpr Rule kDisruptionRows[] = {
 constinit const RuleTable kWorkloadRules{"apps.v1", kWorkloadRows};
 constinit const RuleTable kControllerRules{"core.v1", kControllerRows};
 constinit const RuleTable kDisruptionRules{"policy.v1", kDisruptionRows};
+
+void PodGroupAnnotations(const Node& owner) {
+  if (schema::TargetKubernetes() < 38) return;
+  const Node annotations = owner["metadata"]["annotations"];
+  const Node workload = annotations.Key("scheduling.k8s.io/workload-name");
+  const Node group = annotations.Key("scheduling.k8s.io/group-template-name");
+  if ((!workload && !group) || (workload.IsUnchanged() && group.IsUnchanged())) return;
+  for (const Node& annotation : {workload, group}) {
+    if (annotation.IsEmpty())
+      annotation.Required(Cat("must be set to a non-empty value when ", workload.name(), " or ",
+                              group.name(), " is set"));
+  }
+}
 
 void TemplateMatches(const Node& selector, const Node& pod_template) {
   const Node labels = pod_template["metadata"]["labels"];

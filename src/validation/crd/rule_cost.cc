@@ -144,6 +144,11 @@ std::optional<CallCost> KubernetesTextCost(std::string_view function, std::strin
   const Estimate& first = operands.front();
   if (IsOneOf(function, "url lowerAscii upperAscii substring trim"))
     return CallCost{Scan(first), first.Size()};
+  if (IsOneOf(function, "getScheme getHostname getHost getPort getQuery"))
+    return CallCost{1, first.Size()};
+  // Escaping turns one byte into at most three.
+  if (function == "getEscapedPath")
+    return CallCost{1, Extent{first.Size().least, CappedProduct(first.Most(), 3)}};
   if (function == "replace") return ReplaceCost(operands);
   if (function == "split") {
     const std::uint64_t parts =

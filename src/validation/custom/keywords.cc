@@ -96,7 +96,8 @@ void StringKeywords(const Node& node, const Node& keywords) {
   if (const Node most = keywords["maxLength"]; most && length > most.Int())
     return node.TooLong(static_cast<std::size_t>(most.Int()));
   if (const std::int64_t least = keywords["minLength"].Int(); length < least)
-    return ReportKeywordViolation(node, Cat("be at least ", least, " chars long"));
+    return node.Report(Reason::kTooShort, {},
+                       Cat("must be at least ", least, least == 1 ? " character" : " characters"));
   const std::string_view pattern = keywords["pattern"].Text();
   if (pattern.empty()) return;
   const auto& regex = go::Cached(pattern);
@@ -138,11 +139,11 @@ void NumberKeywords(const Node& node, const Node& keywords) {
   if (!divides) ReportKeywordViolation(node, "be a multiple of " + factor.Shown());
 }
 
-void SizeKeywords(const Node& node, const Node& least, const Node& most, std::string_view unit) {
+void SizeKeywords(const Node& node, const Node& least, const Node& most) {
   const auto size = static_cast<std::int64_t>(node.Count());
   if (size < least.Int())
-    ReportKeywordViolation(node.With(doc::Value::Int(size)),
-                           Cat("have at least ", least.Int(), " ", unit));
+    node.Report(Reason::kTooFew, Cat(size),
+                Cat("must have at least ", least.Int(), least.Int() == 1 ? " item" : " items"));
   if (most && size > most.Int()) node.TooMany(static_cast<std::size_t>(most.Int()));
 }
 
@@ -233,11 +234,11 @@ int ApplyKeywords(const Node& node, const Node& keywords) {
   if (value.is_string()) StringKeywords(node, keywords);
   if (value.is_number()) NumberKeywords(node, keywords);
   if (value.is_list()) {
-    SizeKeywords(node, keywords["minItems"], keywords["maxItems"], "items");
+    SizeKeywords(node, keywords["minItems"], keywords["maxItems"]);
     for (const Node& item : node.Each()) reached += Subschema(item, keywords["items"]);
   }
   if (!value.is_map()) return reached;
-  SizeKeywords(node, keywords["minProperties"], keywords["maxProperties"], "properties");
+  SizeKeywords(node, keywords["minProperties"], keywords["maxProperties"]);
   for (const Node& name : keywords["required"].Each()) {
     if (value.Find(name.Text()) == nullptr) node[name.Text()].Required();
   }

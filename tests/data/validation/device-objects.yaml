@@ -18,6 +18,7 @@ spec:
           deviceClassName: gpu.example.com
           allocationMode: ExactCount
           count: 2
+          capacity: {requests: {memory: 1Gi, gpu.example.com/cores: "2"}}
           tolerations: [{key: example.com/hot, operator: Equal, value: mild, effect: NoSchedule}]
       - name: spare
         firstAvailable:

@@ -449,6 +449,65 @@ spec:
 ---
 {apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: high}, value: 1000000000, preemptionPolicy: Never}
 ---
+apiVersion: v1
+kind: Pod
+metadata: {name: signals}
+spec:
+  os: {name: linux}
+  resources: {limits: {cpu: "2", memory: 1Gi}, requests: {cpu: "1", memory: 1Gi}}
+  initContainers: [{name: setup, image: busybox, resources: {limits: {cpu: "2"}, requests: {cpu: 500m}}}]
+  containers:
+  - name: web
+    image: nginx
+    lifecycle: {stopSignal: SIGRTMIN+1}
+    livenessProbe: {httpGet: {port: 80, scheme: HTTP, protocol: HTTP2}}
+    readinessProbe: {grpc: {port: 9000, mode: TLS}}
+---
+apiVersion: v1
+kind: PodTemplate
+metadata: {name: owners}
+template:
+  spec:
+    containers: [{name: web, image: nginx}]
+    volumes:
+    - {name: tmp, emptyDir: {mode: 1023}}
+    - {name: secret, secret: {secretName: s, defaultUser: 1, items: [{key: a, path: a, user: 2}]}}
+    - {name: config, configMap: {name: c, defaultUser: 1}}
+    - {name: info, downwardAPI: {defaultUser: 1, items: [{path: a, user: 2, fieldRef: {fieldPath: metadata.name}}]}}
+    - name: identity
+      projected:
+        defaultUser: 1
+        sources:
+        - serviceAccountToken: {path: token, user: 2}
+        - clusterTrustBundle: {name: roots, path: roots, user: 2}
+        - podCertificate: {signerName: example.com/a, keyType: ED25519, credentialBundlePath: key, user: 2}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: recreated}
+spec:
+  updateStrategy: {type: Recreate}
+  selector: {matchLabels: {app: db}}
+  template: {metadata: {labels: {app: db}}, spec: {containers: [{name: db, image: postgres}]}}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: grouped
+  annotations: {scheduling.k8s.io/workload-name: batch, scheduling.k8s.io/group-template-name: workers}
+spec:
+  selector: {matchLabels: {app: web}}
+  template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: nginx}]}}
+---
+apiVersion: batch/v1
+kind: CronJob
+metadata: {name: grouped}
+spec:
+  schedule: "@daily"
+  jobTemplate:
+    metadata: {annotations: {scheduling.k8s.io/workload-name: batch, scheduling.k8s.io/group-template-name: workers}}
+    spec: {template: {spec: {restartPolicy: Never, containers: [{name: work, image: busybox}]}}}
+---
 apiVersion: validation.example.com/v1
 kind: Shape
 metadata: {name: shape}

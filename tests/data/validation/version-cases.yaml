@@ -23,6 +23,16 @@ container:
 - {securityContext: {appArmorProfile: {type: Localhost}}}
 - {livenessProbe: {grpc: {port: 80}}}
 - {livenessProbe: {httpGet: {port: 80, host: a}}}
+- {livenessProbe: {httpGet: {port: 80, protocol: HTTP2}}}
+- {livenessProbe: {httpGet: {port: 80, protocol: HTTP2, host: a}}}
+- {livenessProbe: {httpGet: {port: 80, protocol: HTTP2, scheme: HTTPS}}}
+- {livenessProbe: {grpc: {port: 80, mode: TLS}}}
+- {livenessProbe: {grpc: {port: 80, mode: Other}}}
+- {hostCgroupNamespace: true}
+- {securityContext: {cgroupOptions: {mountMode: Other}}}
+- {securityContext: {seccompProfile: {type: OCI, oci: {ref: a}}}}
+- {securityContext: {seccompProfile: {type: RuntimeDefault, oci: {ref: a}}}}
+- {resources: {limits: {swap: 1Gi}}}
 pod:
 - {hostUsers: false}
 - {hostUsers: false, hostNetwork: true}
@@ -66,6 +76,17 @@ pod:
 - {affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, preference: {matchExpressions: [{key: a, operator: In, values: ["a b"]}]}}]}}}
 - {topologySpreadConstraints: [{maxSkew: 1, topologyKey: a, whenUnsatisfiable: DoNotSchedule, labelSelector: {matchLabels: {a: b}}, matchLabelKeys: [a]}]}
 - {topologySpreadConstraints: [{maxSkew: 1, topologyKey: a, whenUnsatisfiable: DoNotSchedule, matchLabelKeys: [a]}]}
+- {os: {name: linux}, containers: [{name: a, image: a, lifecycle: {stopSignal: SIGUSR1}}]}
+- {os: {name: windows}, containers: [{name: a, image: a, lifecycle: {stopSignal: SIGUSR1}}]}
+- {volumes: [{name: a, emptyDir: {mode: 1023}}]}
+- {volumes: [{name: a, emptyDir: {mode: 1024}}]}
+- {volumes: [{name: a, secret: {secretName: a, defaultUser: -1}}]}
+- {volumes: [{name: a, projected: {sources: [{podCertificate: {signerName: a.example.com/b, keyType: MLDSA44, credentialBundlePath: a}}]}}]}
+- {volumes: [{name: a, projected: {sources: [{podCertificate: {signerName: a.example.com/b, keyType: ED25519, keyPath: a, user: -1}}]}}]}
+- {resources: {limits: {cpu: 2}, requests: {cpu: 1}}, initContainers: [{name: b, image: a, resources: {limits: {cpu: 3}, requests: {cpu: 1}}}]}
+- {resources: {limits: {pids: 1000}}}
+- {podNetwork: Default}
+- {podNetwork: Isolated}
 service:
 - {trafficDistribution: PreferClose}
 - {trafficDistribution: PreferSameZone}
@@ -84,9 +105,11 @@ job:
 - {completions: 2, successPolicy: {rules: [{succeededCount: 1}]}}
 - {podFailurePolicy: {rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]}}
 - {podFailurePolicy: {rules: [{action: FailIndex, onExitCodes: {operator: In, values: [1]}}]}}
+- {podFailurePolicy: {rules: [{name: A_, action: Ignore, onExitCodes: {operator: In, values: [1]}}]}}
 cronJob:
 - {schedule: "TZ=UTC * * * * *"}
 - {timeZone: Local}
+- {jobTemplate: {metadata: {annotations: {scheduling.k8s.io/workload-name: a}}, spec: {template: {spec: {restartPolicy: Never, containers: [{name: a, image: a}]}}}}}
 statefulSet:
 - {serviceName: A_}
 - {ordinals: {start: -1}}
@@ -94,6 +117,7 @@ statefulSet:
 - {updateStrategy: {rollingUpdate: {maxUnavailable: 0}}}
 - {updateStrategy: {rollingUpdate: {maxUnavailable: 2}}}
 - {updateStrategy: {type: Recreate}}
+- {updateStrategy: {type: Recreate, rollingUpdate: {partition: 1}}}
 - {volumeClaimTemplates: [{metadata: {name: a}, spec: {}}]}
 - {template: {metadata: {labels: {a: b}}, spec: {containers: [{name: A_}]}}}
 autoscaler:
@@ -136,6 +160,7 @@ expression:
 - "sets.contains([1], [1])"
 - "'a'.reverse() == 'a'"
 - "[1].includes(1)"
+- "cidr('10.0.0.0/8').isMask()"
 object:
 - {apiVersion: v1, kind: Service, metadata: {name: 1web}, spec: {ports: [{port: 80}]}}
 - {apiVersion: v1, kind: Endpoints, subsets: [{addresses: [{ip: 010.0.0.1}], ports: [{port: 80}]}]}
@@ -157,6 +182,11 @@ object:
 - {apiVersion: resource.k8s.io/v1, kind: DeviceClass, spec: {extendedResourceName: a}}
 - {apiVersion: resource.k8s.io/v1beta1, kind: DeviceClass, spec: {}}
 - {apiVersion: resource.k8s.io/v1, kind: ResourceClaim, spec: {devices: {requests: [{name: a, exactly: {deviceClassName: a}}]}}}
+- {apiVersion: resource.k8s.io/v1, kind: ResourceClaim, spec: {devices: {requests: [{name: a, exactly: {deviceClassName: a, capacity: {requests: {a-b: 1}}}}]}}}
+- {apiVersion: resource.k8s.io/v1, kind: ResourceClaim, spec: {devices: {requests: [{name: a, exactly: {deviceClassName: a, capacity: {requests: {a: -1}}}}]}}}
+- {apiVersion: resource.k8s.io/v1, kind: DeviceClass, spec: {extendedResourceRequest: {capacity: {requests: {a-b: 1}}}}}
+- {apiVersion: storage.k8s.io/v1, kind: CSINode, spec: {drivers: [], driverRegistrations: [{name: A_}]}}
+- {apiVersion: apps/v1, kind: Deployment, spec: {scheduling: {schedulingPolicy: {gang: {minCount: 5}}}, selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: a, image: a}]}}}}
 - {apiVersion: flowcontrol.apiserver.k8s.io/v1beta3, kind: FlowSchema, spec: {priorityLevelConfiguration: {name: a}}}
 - {apiVersion: admissionregistration.k8s.io/v1, kind: MutatingAdmissionPolicyBinding, spec: {policyName: a}}
 - {apiVersion: admissionregistration.k8s.io/v1beta1, kind: MutatingAdmissionPolicyBinding, spec: {policyName: a}}

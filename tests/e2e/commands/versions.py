@@ -27,17 +27,22 @@ with stage.api_server() as cluster:
         else (404, None, {"message": "not served"})
         for one in objects
     ]
+# A server that emulates an older version still knows the fields of its own, so it cannot answer for an object that has one.
+own_fields = [f"(added in Kubernetes 1.{later})" for later in range(minor + 1, int(version["minor"]) + 1)]
+letters = ""
 for one, (status, _, body), ours in zip(
     objects, answers, version_cases.verdicts(stage.BINARY, minor, objects), strict=True
 ):
+    if any(error.endswith(tuple(own_fields)) for error in ours):
+        letters += "-"
+        continue
+    letters += "y" if status == 201 else "n"
     stage.check(
         f"same verdict in 1.{minor}",
         (status == 201) == (not ours),
         f"{json.dumps(one)}\n  server: {body.get('message')}\n  ours: {ours}",
     )
 if args.record:
-    verdicts = version_cases.recorded() | {
-        f"1.{minor}": "".join("y" if answer[0] == 201 else "n" for answer in answers)
-    }
+    verdicts = version_cases.recorded() | {f"1.{minor}": letters}
     version_cases.VERDICTS.write_text(json.dumps(verdicts, indent=1, sort_keys=True) + "\n")
 stage.finish()

@@ -31,8 +31,8 @@ std::string OldVersion(const doc::Value& document) {
   const std::string kind(document.StringAt("kind"));
   if (!kind.starts_with("Mutating") || (version != "v1beta1" && version != "v1alpha1")) return {};
   const std::string text = std::string(api_version) + " " + kind + " is deprecated in ";
-  if (version == "v1alpha1") return text + "v1.35+, unavailable in v1.38+";
-  return text + "v1.37+, unavailable in v1.40+; use " + std::string(kGroup) + "/v1 " + kind;
+  return text + (version == "v1alpha1" ? "v1.35+" : "v1.37+, unavailable in v1.40+") + "; use " +
+         std::string(kGroup) + "/v1 " + kind;
 }
 
 doc::Value Fallback(base::Arena& arena, const doc::Value& map, std::string_view key,

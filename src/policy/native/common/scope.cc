@@ -66,7 +66,8 @@ struct PolicyScope::Impl {
     options.map_types = mutation;
     options.or_value_of_any = by_kyverno;
     // Kyverno brings its own libraries, whatever the cluster's version.
-    options.version = by_kyverno ? schema::kNewestKubernetes - 1 : schema::NewExpressionsVersion();
+    constexpr int kLibrariesOfKyverno = 36;
+    options.version = by_kyverno ? kLibrariesOfKyverno : schema::NewExpressionsVersion();
     std::shared_ptr<const cel::Env> parent = cel::AdmissionEnvironment(options);
     if (variables == nullptr || place == Place::kMatchCondition) return parent;
     std::shared_ptr<const cel::Env>& child = children[authorizer ? 1 : 0][mutation ? 1 : 0];

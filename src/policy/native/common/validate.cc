@@ -207,14 +207,14 @@ std::string OwnerText(const Value& owner) {
 void ValidateOwner(const Value& owner, const std::string& path, FieldErrors& errors) {
   const std::string_view api_version = owner.StringAt("apiVersion");
   if (api_version.empty()) {
-    errors.Required(Child(path, "apiVersion"), "must not be empty");
+    errors.Required(Child(path, "apiVersion"));
   } else if (std::count(api_version.begin(), api_version.end(), '/') > 1 ||
              api_version.ends_with('/')) {
     errors.Invalid(Child(path, "apiVersion"), api_version,
                    "must be <group>/<version> or <version>");
   }
   for (const std::string_view member : {"kind", "name", "uid"}) {
-    if (owner.StringAt(member).empty()) errors.Required(Child(path, member), "must not be empty");
+    if (owner.StringAt(member).empty()) errors.Required(Child(path, member));
   }
   if (api_version == "v1" && owner.StringAt("kind") == "Event") {
     errors.InvalidJson(path, OwnerText(owner), "/v1, Kind=Event is disallowed from being an owner");

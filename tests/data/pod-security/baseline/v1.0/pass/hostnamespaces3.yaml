@@ -1,0 +1,1 @@
+{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "hostnamespaces3"}, "spec": {"containers": [{"name": "web", "image": "web:1", "hostCgroupNamespace": false}]}}

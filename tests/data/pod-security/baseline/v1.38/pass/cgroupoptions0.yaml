@@ -1,0 +1,1 @@
+{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "cgroupoptions0"}, "spec": {"containers": [{"name": "web", "image": "web:1", "securityContext": {"cgroupOptions": {"mountMode": "ReadWrite"}}}]}}
