@@ -69,7 +69,9 @@ bool HasUnquotedBraces(std::string_view text) {
 // `before` is the line up to the error.
 std::string InnerQuoteHint(std::string_view before) {
   before = before.substr(0, before.find_last_not_of(' ') + 1);
-  if (before.empty() || std::ranges::count(before, before.back()) < 2) return {};
+  if (before.empty()) return {};
+  // After an odd number of quotes, the error is inside a value.
+  if (std::ranges::count(before, before.back()) % 2 != 0) return {};
   if (before.back() == '"')
     return R"(the value ends at its second double quote: write \" for each one inside it)";
   if (before.back() == '\'')
