@@ -25,6 +25,11 @@ add_test(NAME repeated_creation COMMAND controller_simulator --callers 1 1641)
 add_test(NAME member_simulation COMMAND controller_simulator --members $<IF:$<CONFIG:Release>,30,2>)
 add_test(NAME namespace_simulation COMMAND controller_simulator --namespaces $<IF:$<CONFIG:Release>,30,2>)
 add_test(NAME share_simulation COMMAND controller_simulator --shares $<IF:$<CONFIG:Release>,100,3>)
+# In these seeds, a shared object passes on during the wait for its deletion (71, 376 and 604), or its
+# takeover waits for the journal (933) or for a hold (1457).
+foreach(seed 22000071 22000376 22000604 22000933 22001457)
+  add_test(NAME shared_object_${seed} COMMAND controller_simulator --shares 1 ${seed})
+endforeach()
 add_test(NAME simulated_api_server COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/contract.py $<TARGET_FILE:controller_simulator>)
 
 add_executable(hold_examples)

@@ -34,7 +34,9 @@ class ShareJudge {
     // One list may show the work of a resync.
     cluster_.RunFor(kResyncPeriod / 4);
     for (const std::string& trigger : ListedAs(BacklogState::kPending, cluster_.Listed())) {
-      if (ListedAs(BacklogState::kPending, listing).contains(trigger))
+      if (ListedAs(BacklogState::kPending, listing).contains(trigger) &&
+          !verdict_.Allow("pending: a hold keeps the new policy from taking its password",
+                          AwaitsHeldPassword(trigger, listing)))
         verdict_.Break(24, "work for " + trigger + " still waits");
     }
     return verdict_;
@@ -215,6 +217,20 @@ class ShareJudge {
            verdict_.Allow("kept: it looks like a copy", MayPassForCopy(part)) ||
            verdict_.Excuse("a fault has hidden the deletion of a trigger",
                            excuses_.IsDisturbed(owner.creation->time, owner.deletion->time));
+  }
+
+  // Returns whether a password still has the labels of this deleted workload, and is listed, while
+  // Kyverno is predicted and another workload fails.
+  bool AwaitsHeldPassword(const std::string& trigger, const Listing& listing) const {
+    if (!history_.settings.kyverno_compat || ListedAs(BacklogState::kFailed, listing).empty())
+      return false;
+    return std::ranges::any_of(cluster_.server().objects(), [&](const auto& stored) {
+      const Value& part = stored.second;
+      if (PolicyOf(part).empty() || RuleOf(part) != "password") return false;
+      const Workload& owner = workloads_.at(TriggerUidOf(part));
+      return owner.deletion != nullptr && Described(owner.creation->after) == trigger &&
+             std::ranges::count(listing, Described(part), &background::Backlog::Item::object) != 0;
+    });
   }
 
   void CheckHasData(const Workload& workload) {

@@ -391,8 +391,9 @@ void TriggerQueue::OnSuccess(const TriggerJob& run, std::size_t number, Item& it
   // repeats a refused write. Repeating the request itself would bring back what a later request
   // deletes.
   const unsigned repeated = outcome.is_done() ? 0U : kUpdated | kUnfinished;
-  Add(run.uid, run.trigger,
-      {.rule = item.rule, .causes = kResync | repeated, .settled_causes = repeated});
+  Item again{.rule = item.rule, .causes = kResync | repeated, .settled_causes = repeated};
+  again.unwritten = item.unwritten;  // Deletions go on waiting for these writes.
+  Add(run.uid, run.trigger, std::move(again));
   parts_.store.SetRequest({rule.id, run.uid}, origin,
                           [this, handled = item]() mutable { Release(handled); });
 }

@@ -90,7 +90,7 @@ class TriggerQueue {
     std::uint64_t unevaluated_serial = 0;
     std::vector<WaitingDeletion> deletions = {};
     // See RuleOutcome::awaited_deletions.
-    std::set<std::string> awaited_deletions = {};
+    std::set<DoomedObject> awaited_deletions = {};
     // The ID of the rule whose stored request an earlier attempt has chosen to use, or empty.
     std::string predecessor = {};
     // The ObjectRef::Key of each object that an earlier attempt has failed to create or take over.

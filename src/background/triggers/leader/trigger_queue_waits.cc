@@ -25,6 +25,17 @@ constexpr std::uint64_t kLongestWaitForRequestsMilliseconds = 30'000;
 // its Pods may have begun to store their own data there.
 constexpr std::uint64_t kLongestWaitForDeletionMilliseconds = 45'000;
 
+// Returns true if the object has passed to another trigger, and that one was deleted only after
+// `appeared_milliseconds`. A trigger that appeared at that time is then an heir.
+bool HasLaterWait(const DoomedObjects& doomed, const DoomedObject& object,
+                  std::uint64_t appeared_milliseconds) {
+  for (auto other = doomed.lower_bound({object.first, {}});
+       other != doomed.end() && other->first.first == object.first; ++other) {
+    if (other->second >= appeared_milliseconds) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 bool TriggerQueue::IsShownAsDeleted(const std::string& uid) const {
@@ -62,8 +73,11 @@ UnfinishedWork TriggerQueue::Unfinished(const std::string& except_uid) const {
 
 std::vector<const ActiveRule*> TriggerQueue::RulesToAwait(const ActiveRule& rule,
                                                           const Downstream& object) const {
-  std::vector<const ActiveRule*> out;
-  if (IsIrreplaceable(object, rule.rule->is_random)) out = parts_.successors(rule.id, object);
+  std::vector<const ActiveRule*> out = parts_.successors(rule.id, object);
+  // After a split, only the new rule shows that a Secret is a password.
+  std::erase_if(out, [&](const ActiveRule* other) {
+    return !IsIrreplaceable(object, rule.rule->is_random || other->rule->is_random);
+  });
   out.push_back(&rule);
   return out;
 }
@@ -121,7 +135,9 @@ void TriggerQueue::NoteWaits(const RuleTask& task, const RuleOutcome& outcome, I
   if (outcome.unwritten) item.awaited_deletions = outcome.awaited_deletions;
   std::vector<WaitingDeletion> before = std::exchange(item.deletions, {});
   for (const auto& [uid, needs] : outcome.waiting_deletions) {
-    WaitingDeletion& deletion = item.deletions.emplace_back(*task.state.Find(uid), needs);
+    const Downstream* object = task.state.Find(uid);
+    if (object == nullptr) continue;
+    WaitingDeletion& deletion = item.deletions.emplace_back(*object, needs);
     if (needs == HeirCheck::kJobs) deletion.last_serial = last_serial_;
     const auto old = std::ranges::find_if(
         before, [&](const WaitingDeletion& one) { return one.object.uid == deletion.object.uid; });
@@ -175,7 +191,7 @@ void TriggerQueue::BeginWaits() {
       if (deletion.since_milliseconds == 0) deletion.since_milliseconds = uv_now(env_.loop());
       // If the API server refuses the deletion for good, a new trigger may as well have the object.
       if (!item.failures.quick_retries_exhausted)
-        doomed->emplace(deletion.object.uid, deletion.since_milliseconds);
+        doomed->emplace(DoomedObject(deletion.object.uid, uid), deletion.since_milliseconds);
       if (deletion.ticket || !can_recheck ||
           std::ranges::none_of(RulesToAwait(*item.rule, deletion.object), reads_requests))
         continue;
@@ -190,12 +206,12 @@ std::set<std::string> TriggerQueue::ResumeLaterTriggers() {
   std::set<std::string> wanted;
   ForEachActive([&](const std::string& uid, Item& item) {
     if (item.awaited_deletions.empty()) return;
-    const auto still_waits = [&, appeared = AppearanceOf(uid)](const std::string& object) {
-      return IsDoomedSince(*doomed_, object, appeared);
+    const auto still_waits = [&, appeared = AppearanceOf(uid)](const DoomedObject& object) {
+      return IsDoomedSince(*doomed_, object, appeared) && !HasLaterWait(*doomed_, object, appeared);
     };
     if (std::ranges::all_of(item.awaited_deletions, still_waits)) return;
     // The object may have stayed, and the trigger then counts as an heir.
-    wanted.merge(item.awaited_deletions);
+    for (const DoomedObject& object : item.awaited_deletions) wanted.insert(object.first);
     item.awaited_deletions.clear();
     item.serial = item.unevaluated_serial = ++last_serial_;
     Resume(uid, item);

@@ -98,15 +98,16 @@ using OfferedObjects = std::map<std::string, std::set<std::string>>;
 // may take over yet. A null pointer stands for all of its objects.
 using ReservedObjects = std::map<std::string, std::shared_ptr<const std::set<std::string>>>;
 
-// Maps the UID of each object that waits to be deleted with its trigger to the time when that wait
-// began, by the event loop's clock.
-using DoomedObjects = std::map<std::string, std::uint64_t>;
+// The UIDs of an object and of the trigger with which it waits to be deleted. Once the object has
+// passed to another trigger, that wait no longer applies to it.
+using DoomedObject = std::pair<std::string, std::string>;
+// Maps each of them to the time when its wait began, by the event loop's clock.
+using DoomedObjects = std::map<DoomedObject, std::uint64_t>;
 
-// Returns true if the object with this UID was already waiting to be deleted when a trigger
-// appeared.
-inline bool IsDoomedSince(const DoomedObjects& doomed, const std::string& uid,
+// Returns true if the object was already waiting to be deleted when a trigger appeared.
+inline bool IsDoomedSince(const DoomedObjects& doomed, const DoomedObject& object,
                           std::uint64_t appeared_milliseconds) {
-  const auto found = doomed.find(uid);
+  const auto found = doomed.find(object);
   return found != doomed.end() && found->second < appeared_milliseconds;
 }
 
@@ -368,8 +369,8 @@ struct RuleOutcome {
   bool is_update = false;
   // Maps the UID of each object whose deletion is put off to the check that must end first.
   std::map<std::string, HeirCheck> waiting_deletions;
-  // The UIDs of the objects that must be deleted before this trigger gets new ones of those names.
-  std::set<std::string> awaited_deletions;
+  // The objects that must be deleted before this trigger gets new ones of those names.
+  std::set<DoomedObject> awaited_deletions;
   // The ID of the rule that the run has chosen among RuleTask::predecessors.
   std::string predecessor;
   bool has_taken_over = false;

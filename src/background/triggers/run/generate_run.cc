@@ -165,9 +165,9 @@ base::Result<void> GenerateRun::WriteWanted(const policy::ProducedObject& produc
       out_.vanished.insert(known.uid);
   }
   if (live.is_null()) return UnlessRefusal(ref, Create(ref, wanted, source));
-  if (const std::string uid(MetadataField(live, "uid"));
-      task_.doomed != nullptr && IsDoomedSince(*task_.doomed, uid, task_.appeared_milliseconds)) {
-    out_.awaited_deletions.insert(uid);
+  if (const DoomedObject found(MetadataField(live, "uid"), OwnerOf(live).trigger_uid);
+      task_.doomed != nullptr && IsDoomedSince(*task_.doomed, found, task_.appeared_milliseconds)) {
+    out_.awaited_deletions.insert(found);
     return {};
   }
   if (HasBorrowedRequest() && Known(live) != nullptr) return {};

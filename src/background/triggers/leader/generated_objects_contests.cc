@@ -1,0 +1,78 @@
+// The part of GeneratedObjects that remembers who else wants an object. A rule and trigger
+// *contest* an object that they would generate, but that belongs to somebody else.
+
+#include <algorithm>
+#include <functional>
+#include <set>
+#include <string>
+
+#include "background/triggers/leader/generated_objects.h"
+#include "background/triggers/model/irreplaceable.h"
+
+namespace portcullis::background {
+
+void GeneratedObjects::Contest(const Owner& owner, const std::string& key, bool is_irreplaceable) {
+  contenders_[key].owners.insert(owner);
+  contenders_[key].is_irreplaceable |= is_irreplaceable;
+  states_.Edit(owner).contested.insert(key);
+}
+
+void GeneratedObjects::NoteTaken(const Owner& from, const Owner& to, const Downstream& object) {
+  const auto& rules = env_.view->catalog->rules();
+  const auto rule = std::ranges::find(rules, to.rule, &TriggerRule::id);
+  if (rule == rules.end() || !rule->synchronizes) return;
+  const std::string key = object.ref.Key();
+  const bool is_irreplaceable = IsIrreplaceable(object, rule->is_random);
+  const bool has_new_rule = from.rule != to.rule;
+  if (has_new_rule && !is_irreplaceable) return;
+  std::set<std::string> triggers{from.trigger_uid};
+  if (has_new_rule && contenders_.contains(key)) {
+    for (const Owner& other : contenders_.at(key).owners) {
+      if (other.rule == from.rule) triggers.insert(other.trigger_uid);
+    }
+  }
+  for (const std::string& uid : triggers) {
+    const Owner heir{to.rule, uid};
+    // Without the trigger's request, the rule could not write the object for it. A binding would go
+    // on naming the users of the trigger that has handed it back.
+    const bool lacks_request = DependsOnRequest(*rule) && states_.Of(heir).request.empty();
+    if (heir == to || callbacks_.is_gone(heir) || (lacks_request && !is_irreplaceable)) continue;
+    Contest(heir, key, is_irreplaceable);
+    // A new rule may not want the object for this trigger. And a running job may have read the
+    // object before it was taken, so that it would withdraw the heir.
+    if (has_new_rule || callbacks_.is_running(heir)) callbacks_.notify(heir, kResync, nullptr);
+  }
+}
+
+void GeneratedObjects::Withdraw(const Owner& owner,
+                                const std::function<bool(const std::string&)>& stays) {
+  std::erase_if(states_.Edit(owner).contested, [&](const std::string& key) {
+    if (stays(key)) return false;
+    contenders_[key].owners.erase(owner);
+    if (contenders_[key].owners.empty()) contenders_.erase(key);
+    return true;
+  });
+}
+
+void GeneratedObjects::LearnContested(const Owner& owner, const RuleTask& task,
+                                      const RuleOutcome& outcome) {
+  // A request that the rule does not match is only one among many, and shows nothing.
+  if (!task.request.empty() && !outcome.matched) return;
+  const bool is_gone = outcome.IsTriggerGone(task);
+  const std::set<std::string> before = states_.Of(owner).contested;
+  Withdraw(owner, [&](const std::string& key) {
+    const bool may_be_wanted = !is_gone && (!outcome.unwritten || outcome.unwritten->contains(key));
+    return may_be_wanted && (outcome.is_repeated() || contenders_.at(key).is_irreplaceable);
+  });
+  for (const ObjectRef& object : outcome.contested) {
+    const Seen* seen = Find(object);
+    const Downstream other{
+        .ref = object, .uid = {}, .was_clone = seen != nullptr && seen->source != 0};
+    Contest(owner, object.Key(), IsIrreplaceable(other, task.rule->is_random));
+    // The contested object may have been deleted since the rule read it.
+    if (!before.contains(object.Key()) && seen == nullptr)
+      callbacks_.notify(owner, kResync, nullptr);
+  }
+}
+
+}  // namespace portcullis::background
