@@ -41,13 +41,14 @@ bool BreaksPlainValue(std::string_view edit) {
 
 std::string WithEscapedQuotes(std::string_view hint, const std::vector<std::string_view>& edits) {
   std::string out;
-  const char* copied = hint.data();
+  std::size_t copied = 0;
   for (const std::string_view edit : edits) {
-    out.append(copied, edit.data());
+    const auto start = static_cast<std::size_t>(edit.data() - hint.data());
+    out.append(hint.substr(copied, start - copied));
     for (const char c : edit) out.append(c == '"' ? "\\" : "").push_back(c);
-    copied = edit.data() + edit.size();
+    copied = start + edit.size();
   }
-  return out.append(copied, hint.data() + hint.size());
+  return out.append(hint.substr(copied));
 }
 
 }  // namespace
