@@ -27,9 +27,11 @@ add_test(NAME namespace_simulation COMMAND controller_simulator --namespaces $<I
 add_test(NAME share_simulation COMMAND controller_simulator --shares $<IF:$<CONFIG:Release>,100,3>)
 # In these seeds, a shared object passes on during the wait for its deletion (71, 376 and 604), or its
 # takeover waits for the journal (933) or for a hold (1457).
-foreach(seed 22000071 22000376 22000604 22000933 22001457)
-  add_test(NAME shared_object_${seed} COMMAND controller_simulator --shares 1 ${seed})
-endforeach()
+add_test(NAME share_22000071_simulation COMMAND controller_simulator --shares 1 22000071)
+add_test(NAME share_22000376_simulation COMMAND controller_simulator --shares 1 22000376)
+add_test(NAME share_22000604_simulation COMMAND controller_simulator --shares 1 22000604)
+add_test(NAME share_22000933_simulation COMMAND controller_simulator --shares 1 22000933)
+add_test(NAME share_22001457_simulation COMMAND controller_simulator --shares 1 22001457)
 add_test(NAME simulated_api_server COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/contract.py $<TARGET_FILE:controller_simulator>)
 
 add_executable(hold_examples)
