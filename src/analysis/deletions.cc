@@ -1,6 +1,3 @@
-// Works out whether Kyverno deletes the objects of a synchronized generate rule when their trigger,
-// the object that caused them, is deleted or stops matching the rule.
-
 #include "analysis/deletions.h"
 
 #include <algorithm>

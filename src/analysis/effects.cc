@@ -1,6 +1,3 @@
-// Decides from the fields that mutations read and write whether running one twice changes an object
-// again, and whether the order of two mutations matters.
-
 #include "analysis/effects.h"
 
 #include <algorithm>

@@ -1,7 +1,3 @@
-// Records which fields of a request a policy rule reads and writes, and how it uses them, without
-// running the rule. A Flow describes the values that an expression may have, and the Tracker passes
-// Flows from one expression to the next.
-
 #include "analysis/flow.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Tells which edits of a generate rule make it generate new random values, such as passwords, and
-// whether its objects depend on the user who sent the request.
-
 #include "analysis/random_values.h"
 
 #include <algorithm>

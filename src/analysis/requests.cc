@@ -1,6 +1,3 @@
-// Works out which operations (CREATE, UPDATE and so on) start a generate or mutate-existing rule,
-// and whether the rule depends on the user who sent the request.
-
 #include "analysis/requests.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Converts HorizontalPodAutoscalers between autoscaling/v1 and v2, as the API server does. In v1,
-// `behavior` and the metrics other than CPU utilization are kept as JSON in annotations.
-
 #include "apiserver/autoscaler_versions.h"
 
 #include <cctype>

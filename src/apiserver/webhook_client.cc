@@ -1,6 +1,3 @@
-// Validates the `clientConfig` (a URL or a Service) and the review versions of an admission or
-// conversion webhook, with the API server's error messages.
-
 #include "apiserver/webhook_client.h"
 
 #include <algorithm>

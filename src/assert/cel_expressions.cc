@@ -1,6 +1,3 @@
-// Recognises and evaluates the CEL expressions in an assertion tree, which is the nested YAML with
-// which a policy test checks an object.
-
 #include "assert/cel_expressions.h"
 
 #include <memory>

@@ -1,7 +1,3 @@
-// Finds CEL that could end in an error once a Kyverno policy or exception is turned into a native
-// policy, which the API server evaluates. It looks for reads of fields that may be missing, and for
-// `orValue` on a value that is not optional.
-
 #include "autogen/failing_conditions.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Lists the fields of Kyverno's CEL policies and exceptions that the translation to native
-// admission policies knows, and finds any other field, so that none is dropped silently.
-
 #include "autogen/native_fields.h"
 
 #include <span>

@@ -1,7 +1,3 @@
-// Decides whether a PolicyException's annotation `portcullis/pod-metadata` is in effect. If it is,
-// the exception reads the labels and annotations of a controller's Pod template, and not those of
-// the controller itself.
-
 #include "autogen/pod_metadata.h"
 
 #include <algorithm>

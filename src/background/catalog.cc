@@ -1,7 +1,3 @@
-// Reads from the loaded policies what the background controllers need to know: which resources a
-// policy matches, whether it is reported, and how its generate and mutate-existing rules behave. A
-// "trigger" is an object that such a rule matches.
-
 #include "background/catalog.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Implements what the background controllers share: the thread pool for blocking jobs, the logging
-// of failures, and the writer that writes only while this replica is the leader.
-
 #include "background/environment.h"
 
 #include "base/platform.h"

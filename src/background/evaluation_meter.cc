@@ -1,5 +1,3 @@
-// Stops a policy that uses too much CPU time while a background controller evaluates it.
-
 #include "background/evaluation_meter.h"
 
 #include <utility>

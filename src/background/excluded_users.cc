@@ -1,6 +1,3 @@
-// Decides whether a change that a watch shows may come from a request that Kyverno would ignore,
-// because its user is excluded or it fails the webhooks' match conditions.
-
 #include "background/excluded_users.h"
 
 #include <algorithm>

@@ -1,5 +1,3 @@
-// Works out from a generate rule's text which Kubernetes kinds it can create.
-
 #include "background/generated_kinds.h"
 
 #include <cstddef>

@@ -1,6 +1,3 @@
-// Exports Prometheus metrics about admission requests and policy results under Kyverno's names and
-// labels, such as kyverno_policy_results_total.
-
 #include "background/kyverno_metrics.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Does a dry run of the generate, mutate-existing, cleanup and TTL controllers: it reads the
-// cluster, and reports the objects that they would create, update or delete.
-
 #include "background/plan.h"
 
 #include <algorithm>

@@ -1,5 +1,3 @@
-// Keeps the Prometheus metrics that count each policy's background writes, errors and backlog.
-
 #include "background/policy_metrics.h"
 
 #include <utility>

@@ -1,5 +1,3 @@
-// Polls the webhooks' Lease for the annotations that pause the controllers or retry failed work.
-
 #include "background/switches.h"
 
 #include <algorithm>

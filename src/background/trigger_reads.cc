@@ -1,6 +1,3 @@
-// Checks that RBAC lets the webhook `get` the resources that trigger cluster-wide rules which read
-// the requesting user. Without that permission, it cannot detect a forged AdmissionReview.
-
 #include "background/trigger_reads.h"
 
 #include <cstdint>

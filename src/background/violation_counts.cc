@@ -1,5 +1,3 @@
-// Exports a Prometheus gauge that counts, for each policy, the policy reports in which it fails.
-
 #include "background/violation_counts.h"
 
 #include <set>

@@ -1,5 +1,3 @@
-// Reads the container's CPU and memory limits from the files of cgroup v1 or v2.
-
 #include "base/cgroup.h"
 
 #include <algorithm>

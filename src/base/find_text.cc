@@ -1,6 +1,3 @@
-// Searches for a substring in linear time, so that long strings in an admission request cannot make
-// a search take seconds.
-
 #include "base/find_text.h"
 
 #include <algorithm>

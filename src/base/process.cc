@@ -1,5 +1,3 @@
-// Runs another program without a shell, and collects its output and exit status.
-
 #include "base/process.h"
 
 #include <fcntl.h>

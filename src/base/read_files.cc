@@ -1,6 +1,3 @@
-// Remembers which files a CLI command has read, so that it does not overwrite one of its inputs
-// with its output.
-
 #include "base/read_files.h"
 
 #include <sys/stat.h>

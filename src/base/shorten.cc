@@ -1,5 +1,3 @@
-// Joins the pieces of a message, and cuts the result so that quoted user data cannot make it huge.
-
 #include "base/shorten.h"
 
 namespace portcullis::base {

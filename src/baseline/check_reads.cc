@@ -1,6 +1,3 @@
-// Works out which fields of an object one Kyverno rule or CEL validation reads. A baseline (the
-// committed file of accepted findings) uses this to ignore edits to unrelated fields.
-
 #include "baseline/check_reads.h"
 
 #include <algorithm>

@@ -1,7 +1,3 @@
-// Matches the problems that a run finds against a baseline, the committed file of accepted
-// problems. An entry follows its object to another file, but not to a namesake (another object of
-// the same kind, namespace and name). A release is a Flux or Argo CD object that deploys objects.
-
 #include "baseline/comparison.h"
 
 #include <algorithm>

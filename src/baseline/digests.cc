@@ -1,7 +1,3 @@
-// Hashes Kubernetes objects, Helm values and patches for a baseline, the committed file of accepted
-// findings. The values of Secrets are left out, and most digests also ignore routine edits such as
-// a new image tag. Users have committed these digests, so the algorithms must not change.
-
 #include "baseline/digests.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Sets or removes many fields of a Kubernetes object in one call, without copying a map or list
-// again for each changed child.
-
 #include "baseline/field_edits.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Parses, validates and writes the YAML of a baseline, the committed file that lists accepted
-// findings, warnings and inputs that could not be checked.
-
 #include "baseline/file.h"
 
 #include <algorithm>

@@ -1,7 +1,3 @@
-// Records in a baseline (the committed file of accepted findings) where namesakes are defined:
-// objects with the same kind, namespace and name, as in dev/ and prod/. This keeps a finding that
-// was accepted for one of them from being accepted for the other.
-
 #include "baseline/namesakes.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Works out whether the `target` of a Kustomize patch selects ConfigMaps or Secrets, by matching it
-// against the objects in the kustomization's files. Nothing is built.
-
 #include "baseline/patch_targets.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Finds the values that Kustomize patches may write into Secrets, and masks them in the text before
-// it is hashed. This also works for templates, which are not valid YAML.
-
 #include "baseline/patched_values.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Walks a Kubernetes object along the tree of fields that a policy rule reads, to list those fields
-// or to turn their values into a text that can be hashed.
-
 #include "baseline/read_fields.h"
 
 #include <algorithm>

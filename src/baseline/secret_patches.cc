@@ -1,6 +1,3 @@
-// Masks what Kustomize patches may write into a Secret's `data` or `stringData`, so that the
-// digests in a baseline (the committed file of accepted findings) do not depend on secret values.
-
 #include "baseline/secret_patches.h"
 
 #include <algorithm>

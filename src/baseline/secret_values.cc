@@ -1,7 +1,3 @@
-// Masks the values of Secrets, and settings that look like passwords, before objects and Helm
-// values are hashed. Otherwise a password could be guessed from a digest in the baseline, the
-// committed file of accepted findings.
-
 #include "baseline/secret_values.h"
 
 #include <algorithm>

@@ -1,7 +1,3 @@
-// Names the file, chart or kustomization that an object comes from, as a baseline (the committed
-// file of accepted findings) stores it. It also checks whether such a source still defines the
-// object, to tell a moved object from one that this run has not read.
-
 #include "baseline/sources.h"
 
 #include <algorithm>

@@ -1,7 +1,3 @@
-// Lists the fields that make an object fail a policy check, although the check reports at most one.
-// It repairs fields in a copy of the object until the check passes. A baseline (the committed file
-// of accepted findings) can then accept each violation separately.
-
 #include "baseline/violation_list.h"
 
 #include <algorithm>

@@ -1,5 +1,3 @@
-// Fetches the public key for verifying signatures from the transit engine of HashiCorp Vault.
-
 #include "cloud/vault.h"
 
 #include <cstdint>

@@ -1,6 +1,3 @@
-// Maps the kinds that a Kyverno ClusterPolicy or Policy names, such as `Pod/exec`, to API
-// resources.
-
 #include "controllers/classic_kinds.h"
 
 #include "doc/edit.h"

@@ -1,5 +1,3 @@
-// Detects whether Kyverno is running in the cluster, by watching the Leases of its controllers.
-
 #include "controllers/kyverno_watch.h"
 
 #include <ctime>

@@ -1,5 +1,3 @@
-// Detects that another controller keeps undoing one of our writes, and delays the repetitions.
-
 #include "controllers/other_writers.h"
 
 #include <algorithm>

@@ -1,5 +1,3 @@
-// Tests the backoff of a write that another controller keeps undoing.
-
 #include "controllers/other_writers.h"
 
 #include <gtest/gtest.h>

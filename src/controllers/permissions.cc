@@ -1,6 +1,3 @@
-// Builds the SubjectAccessReviews that check the RBAC permissions which policies need, and the
-// messages for missing permissions.
-
 #include "controllers/permissions.h"
 
 #include <cstddef>

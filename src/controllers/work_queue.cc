@@ -1,6 +1,3 @@
-// The controllers' queue of keys to reconcile, with delays, backoff and priorities. It also limits
-// how many reconciliations may work at once for tenants, the namespaces that have own policies.
-
 #include "controllers/work_queue.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Checks a classic Kyverno policy against its conversion to CEL. It loads both, and searches for an
-// admission request on which they decide differently, apart from the documented differences.
-
 #include "convert/check.h"
 
 #include <algorithm>

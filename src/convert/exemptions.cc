@@ -1,7 +1,3 @@
-// Turns the requests that an installation exempts, such as excluded namespaces and Kyverno's
-// resourceFilters, into match conditions and selectors. A native policy needs these, because the
-// API server evaluates it without the webhook that would apply the exemptions.
-
 #include "convert/exemptions.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Replaces documents in the text of a YAML or JSON file with their converted versions. It keeps the
-// comments of the replaced documents, and the rest of the file.
-
 #include "convert/replacement.h"
 
 #include <algorithm>

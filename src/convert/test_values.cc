@@ -1,6 +1,3 @@
-// Turns the variable values of a classic Kyverno test into ConfigMaps and other objects from which
-// the converted policy reads the same values. A test cannot set the variables of a CEL policy.
-
 #include "convert/test_values.h"
 
 #include <algorithm>

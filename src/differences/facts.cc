@@ -1,7 +1,3 @@
-// Describes each rule of a policy as a document of facts, such as the kinds that it matches and the
-// fields that it reads. The table of known differences from Kyverno runs CEL on these documents to
-// find the rules that a difference affects (table/README.md).
-
 #include "differences/facts.h"
 
 #include <algorithm>

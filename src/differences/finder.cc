@@ -1,7 +1,3 @@
-// Evaluates the table of known differences from Kyverno, whose rows have CEL expressions. It finds
-// the policies that each row affects, and the rows that explain a mismatch: a request to which
-// Kyverno and Portcullis gave different answers.
-
 #include "differences/finder.h"
 
 #include <algorithm>

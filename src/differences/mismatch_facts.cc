@@ -1,6 +1,3 @@
-// Computes facts about a mismatch: a request to which Kyverno and Portcullis gave different answers
-// in a test. The table of known differences uses them to tell whether a row explains the mismatch.
-
 #include "differences/mismatch_facts.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Parses and checks the YAML files in table/, in which each row describes one known difference
-// between Portcullis and Kyverno or Kubernetes, or between a policy and its conversion.
-
 #include "differences/table.h"
 
 #include <algorithm>

@@ -1,5 +1,3 @@
-// Looks up the help text that an editor shows for a field of a policy or test file.
-
 #include "editor/descriptions.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Builds the JSON Schemas with which editors complete and check policy, test and configuration
-// files.
-
 #include "editor/json_schemas.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Converts the schema of a Kubernetes kind, or a table of a file's fields, into JSON Schema for
-// editors.
-
 #include "editor/schema_nodes.h"
 
 #include <cctype>

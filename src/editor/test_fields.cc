@@ -1,6 +1,3 @@
-// Lists the fields of Kyverno's Test, Values and UserInfo files, from which the editor schemas are
-// built.
-
 #include "editor/test_fields.h"
 
 #include <string_view>

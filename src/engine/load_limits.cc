@@ -1,6 +1,3 @@
-// Compiles a policy within limits on its size, memory and regular expressions, so that one policy
-// cannot stall or exhaust the server. Namespaced policies, which tenants write, get lower limits.
-
 #include "engine/load_limits.h"
 
 #include <optional>

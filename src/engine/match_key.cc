@@ -1,6 +1,3 @@
-// Serializes a policy's match rules (API groups, resources, operations and so on) into a map key,
-// so that policies with the same rules can share a computed result.
-
 #include "engine/match_key.h"
 
 #include <cstddef>

@@ -1,6 +1,3 @@
-// Adjusts a simulated request and its results, so that a report predicts what the background
-// controllers would do to the stored object.
-
 #include "engine/preview.h"
 
 #include <span>

@@ -1,6 +1,3 @@
-// Estimates the memory that compiling a Kyverno policy or exception would take, by walking its
-// `spec`. An oversized policy can then be rejected before it is compiled.
-
 #include "engine/spec_cost.h"
 
 #include <algorithm>

@@ -1,5 +1,3 @@
-// Runs the API server's own validation on the object of a simulated CREATE or UPDATE request.
-
 #include "engine/validate_object.h"
 
 #include "apiserver/complete.h"

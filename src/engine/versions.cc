@@ -1,6 +1,3 @@
-// Implements `matchPolicy: Equivalent`. If a policy names another API version of the requested
-// resource, it chooses that version and converts the request's objects to it.
-
 #include "engine/versions.h"
 
 #include <algorithm>

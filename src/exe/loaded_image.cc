@@ -1,6 +1,3 @@
-// Finds the load address and build ID of the running executable, which a crash report needs so that
-// its stack addresses can be turned into function names.
-
 #include "exe/loaded_image.h"
 
 #include <cstddef>

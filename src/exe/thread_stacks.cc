@@ -1,6 +1,3 @@
-// Gives the program's threads a stack that is large enough for deeply nested documents and
-// expressions, and an alternate signal stack on which a stack overflow can be reported.
-
 #include "exe/thread_stacks.h"
 
 #include <dlfcn.h>

@@ -1,5 +1,3 @@
-// Encrypts and authenticates stored texts with AES-256-GCM, using a key derived from a secret.
-
 #include "functions/encryption.h"
 
 #include <openssl/evp.h>

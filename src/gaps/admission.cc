@@ -1,6 +1,3 @@
-// Simulates the API server's admission of the objects that `test --gaps` makes up: it applies
-// defaults and mutations, and then asks one validating policy.
-
 #include "gaps/admission.h"
 
 #include <algorithm>

@@ -1,7 +1,3 @@
-// Builds objects for `test --gaps`. Each takes the part of a test object that violates a policy,
-// and puts it where the policy may not look: an init or debug container, another securityContext, a
-// resize or a scale request.
-
 #include "gaps/moves.h"
 
 #include <algorithm>

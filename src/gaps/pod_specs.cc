@@ -1,5 +1,3 @@
-// Reads and edits the Pod spec of a Pod, or of a workload such as a Deployment or CronJob.
-
 #include "gaps/pod_specs.h"
 
 #include <cstddef>

@@ -1,6 +1,3 @@
-// Implements `test --gaps`. It moves a violation from a policy's own tests to another place, such
-// as an init container, and reports a gap if the policy then admits the object.
-
 #include "gaps/search.h"
 
 #include <algorithm>

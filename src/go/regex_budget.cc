@@ -1,6 +1,3 @@
-// Limits the total compiled size of the regular expressions in one policy, so that loading it
-// cannot take too much time or memory.
-
 #include "go/regex_budget.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Compiles a policy's regular expression with a memory limit fitted to its size, so that the cache
-// that RE2 builds while searching stays small.
-
 #include "go/regex_cache.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Finds CEL in a policy that compiles but does not do what its author meant, such as quantities
-// compared as strings, and writes the corrected expression for the warning's hint.
-
 #include "guide/cel_mistakes.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Reads and rewrites the syntax trees of a policy's CEL expressions, so that a warning can show the
-// corrected expression.
-
 #include "guide/cel_trees.h"
 
 #include "cel/syntax/parser.h"

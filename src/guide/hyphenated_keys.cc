@@ -1,6 +1,3 @@
-// Writes the hint for a CEL or JMESPath expression that fails because a key, such as the label
-// `cost-center`, follows a dot without quotes.
-
 #include "guide/hyphenated_keys.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Writes advice on giving a field a default in a classic policy's JMESPath. `||` also replaces
-// `false`, so a field that may be `false` needs `not_null`. Schemas tell which fields those are.
-
 #include "guide/jmespath_defaults.h"
 
 #include <algorithm>

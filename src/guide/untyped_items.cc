@@ -1,6 +1,3 @@
-// Finds plain maps among the list items of a mutation's apply configuration, which the API server
-// cannot merge, and writes the typed form, such as `Object.spec.volumes{name: 'scratch'}`.
-
 #include "guide/untyped_items.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Writes the hints for common mistakes in the `{{ }}` variables of classic policies, such as an
-// undefined name or a key that the object lacks.
-
 #include "guide/variable_help.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Applies the changes that kubectl, Kustomize and Helm make to a manifest before the API server
-// receives it, so that policies see the same object as in a cluster.
-
 #include "input/normalize.h"
 
 #include <cmath>

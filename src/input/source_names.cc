@@ -1,6 +1,3 @@
-// Builds and parses the names under which output shows rendered Helm charts, kustomizations and the
-// files of temporary git clones.
-
 #include "input/source_names.h"
 
 #include <cstddef>

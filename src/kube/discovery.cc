@@ -1,5 +1,3 @@
-// Decodes the API server's aggregated discovery response (APIGroupDiscoveryList).
-
 #include "kube/discovery.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Parses a kubeconfig file, finds its entries by name, and reads the certificates and keys that it
-// embeds or refers to.
-
 #include "kube/kubeconfig_file.h"
 
 #include "base/small_file.h"

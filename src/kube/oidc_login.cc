@@ -1,6 +1,3 @@
-// Implements a kubeconfig's `oidc` auth provider. It renews an expired ID token with the refresh
-// token and, like kubectl, writes the new tokens back to the kubeconfig.
-
 #include "kube/oidc_login.h"
 
 #include <fcntl.h>

@@ -1,5 +1,3 @@
-// Tests that the `limit` of a paginated list adapts to the size of the objects.
-
 #include "kube/page_size.h"
 
 #include <gtest/gtest.h>

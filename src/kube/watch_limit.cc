@@ -1,6 +1,3 @@
-// Limits how many watches and lists a group of informers runs at once. An informer that gets no
-// watch is polled: it lists its objects periodically.
-
 #include "kube/watch_limit.h"
 
 #include <sys/resource.h>

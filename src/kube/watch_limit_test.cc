@@ -1,5 +1,3 @@
-// Tests the limit on concurrent watches and lists, and the polling of resources that get no watch.
-
 #include "kube/watch_limit.h"
 
 #include <gtest/gtest.h>

@@ -1,6 +1,3 @@
-// Runs the image registry and HTTP calls of policies for CLI commands, which wait for each result.
-// Results are kept for the whole command.
-
 #include "lookup/blocking_runner.h"
 
 #include <chrono>

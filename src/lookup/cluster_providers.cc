@@ -1,6 +1,3 @@
-// Gives a policy evaluation its Namespaces, its parameter objects and its authorization checks,
-// from the watch cache or the API server.
-
 #include "lookup/cluster_providers.h"
 
 #include <map>

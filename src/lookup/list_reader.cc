@@ -1,6 +1,3 @@
-// Parses a large list response from the API server item by item while it arrives, and adds the
-// `apiVersion` and `kind` that the items of built-in kinds lack.
-
 #include "lookup/list_reader.h"
 
 #include <span>

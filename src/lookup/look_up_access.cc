@@ -1,5 +1,3 @@
-// Predicts from --look-up in which namespaces a policy may read a resource.
-
 #include "lookup/look_up_access.h"
 
 namespace portcullis::lookup {

@@ -1,6 +1,3 @@
-// Decides how a policy and its failurePolicy affect the admission response when a lookup got no
-// answer, for example because an image registry is down.
-
 #include "lookup/outages.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Resolves image tags, fetches image metadata, and verifies signatures and attestations for image
-// policies. It also loads the pull Secrets and public keys that those registry calls need.
-
 #include "lookup/remote_images.h"
 
 #include <optional>

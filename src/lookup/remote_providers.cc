@@ -1,6 +1,3 @@
-// Passes a policy's HTTP calls and image lookups to the network, unless files already supply the
-// answer.
-
 #include "lookup/remote_providers.h"
 
 #include "lookup/service_call.h"

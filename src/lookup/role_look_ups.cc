@@ -1,6 +1,3 @@
-// With --kyverno-compat, lets policies look up the resources that ClusterRoles for Kyverno's
-// admission controller allow reading, except Secrets, wildcards and subresources.
-
 #include "lookup/role_look_ups.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Makes a policy's HTTP call, for `apiCall.service` or CEL's `http` library. It checks the headers,
-// and converts the response into a value for the policy.
-
 #include "lookup/service_call.h"
 
 #include <algorithm>

@@ -1,7 +1,3 @@
-// Answers the lookups of one policy evaluation without blocking. A lookup that has no response yet
-// starts the call and fails. The request is evaluated again once the responses are in its Memo, the
-// record of its calls.
-
 #include "lookup/session.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Copies JSON documents so that repeated strings, lists and maps share memory. That shrinks large
-// lists of similar Kubernetes objects.
-
 #include "lookup/sharing_copier.h"
 
 #include <span>

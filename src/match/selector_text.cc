@@ -1,6 +1,3 @@
-// Parses a label selector in kubectl's text form, such as `env=prod,tier in (a,b)`, into
-// `matchLabels` and `matchExpressions`.
-
 #include "match/selector_text.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Checks, before a migration from Kyverno, whether the cluster's policies would deny the objects of
-// the Portcullis Helm chart, or generate further objects for them.
-
 #include "migrate/chart_admission.h"
 
 #include <memory>

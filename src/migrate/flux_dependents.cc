@@ -1,6 +1,3 @@
-// Finds the Flux HelmReleases and Kustomizations whose `dependsOn` or `healthChecks` wait for
-// Kyverno. They would stall once a migration removes Kyverno.
-
 #include "migrate/flux_dependents.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Reads what RBAC allows Kyverno's service accounts to do, and copies the rules and bindings that
-// give the accounts of Portcullis the same permissions.
-
 #include "migrate/grants.h"
 
 #include <algorithm>

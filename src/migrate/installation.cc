@@ -1,6 +1,3 @@
-// Finds the Deployments of Kyverno and Portcullis in a cluster, and reads their flags, versions and
-// rollout state for a migration.
-
 #include "migrate/installation.h"
 
 #include <algorithm>

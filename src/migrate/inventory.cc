@@ -1,6 +1,3 @@
-// Reports the ConfigMap keys and the objects of a Kyverno installation that a migration to
-// Portcullis does not carry over, so that none is lost unnoticed.
-
 #include "migrate/inventory.h"
 
 #include <algorithm>

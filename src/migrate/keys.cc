@@ -1,6 +1,3 @@
-// Reports the image signing keys in policies that would not work after a migration from Kyverno,
-// and the logins that Portcullis needs for keys in a key management service (KMS).
-
 #include "migrate/keys.h"
 
 #include "analysis/keys.h"

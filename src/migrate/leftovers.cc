@@ -1,6 +1,3 @@
-// Lists the objects that a migration deletes when it uninstalls Kyverno, and those that it must
-// keep because Portcullis or the policies still use them.
-
 #include "migrate/leftovers.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Derives the chart values for a ServiceMonitor, alerts and a Grafana dashboard from those that
-// monitor Kyverno, and reports the queries that would stop working under Portcullis.
-
 #include "migrate/monitoring.h"
 
 #include <algorithm>

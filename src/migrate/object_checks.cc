@@ -1,6 +1,3 @@
-// Tries the policies on a cluster's existing objects before a migration. It reports verdicts that
-// differ from Kyverno's policy reports, and mutations that change an object again on a second run.
-
 #include "migrate/object_checks.h"
 
 #include <algorithm>

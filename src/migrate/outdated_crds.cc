@@ -1,5 +1,3 @@
-// Finds the installed policy CRDs that are too old to store a field that Portcullis knows.
-
 #include "migrate/outdated_crds.h"
 
 #include "migrate/reading.h"

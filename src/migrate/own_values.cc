@@ -1,6 +1,3 @@
-// Reads the Helm values files of a migration plan, and reports the planned list entries that the
-// user's my-values.yaml would drop, because Helm replaces lists instead of merging them.
-
 #include "migrate/own_values.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Chooses the resources that policies may look up, and the RBAC rules of the controllers, for the
-// chart values of a migration. The choice follows what RBAC allows Kyverno to do.
-
 #include "migrate/permissions.h"
 
 #include <algorithm>

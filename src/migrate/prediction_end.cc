@@ -1,7 +1,3 @@
-// Lists what would change at the last step of a migration. Until that step, the controllers of
-// Portcullis predict what Kyverno would do, and hold back the updates and deletions of generated
-// objects that it would not have made.
-
 #include "migrate/prediction_end.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Checks that Helm, Flux and Argo CD cannot delete policies, their CRDs or other needed objects
-// when Kyverno is removed from a cluster and from Git.
-
 #include "migrate/protection.h"
 
 #include <algorithm>

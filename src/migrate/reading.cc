@@ -1,5 +1,3 @@
-// Small helpers with which the migration from Kyverno lists API objects and reads their fields.
-
 #include "migrate/reading.h"
 
 #include <algorithm>

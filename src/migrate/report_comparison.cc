@@ -1,6 +1,3 @@
-// Compares the results that Portcullis finds in a scan with those in the cluster's existing policy
-// reports, object by object and rule by rule.
-
 #include "migrate/report_comparison.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Counts the objects that Portcullis would keep in memory for a cluster, and proposes a memory
-// limit for the chart values of a migration.
-
 #include "migrate/sizing.h"
 
 #include <algorithm>

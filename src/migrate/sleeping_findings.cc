@@ -1,6 +1,3 @@
-// Reports what Portcullis would do with the sleeping policies and exceptions: the classic ones that
-// Kyverno 1.20 stores but no longer runs, and that a migration would start running.
-
 #include "migrate/sleeping_findings.h"
 
 #include <algorithm>

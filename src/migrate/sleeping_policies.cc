@@ -1,7 +1,3 @@
-// Finds the sleeping policies and exceptions: the classic ones that Kyverno 1.20 stores but no
-// longer runs. It blocks a migration step that would start or stop one that the user has not
-// accepted.
-
 #include "migrate/sleeping_policies.h"
 
 #include <algorithm>

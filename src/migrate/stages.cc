@@ -1,6 +1,3 @@
-// Builds the Helm values for each stage of a migration from Kyverno through Git, from observing to
-// running alone, and recognises the stage of an installed Portcullis.
-
 #include "migrate/stages.h"
 
 #include <cstddef>

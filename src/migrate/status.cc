@@ -1,6 +1,3 @@
-// Reads from a cluster how far a migration from Kyverno has got: which engine enforces policies,
-// and which runs controllers. From that it derives the next step, and why a step is not yet safe.
-
 #include "migrate/status.h"
 
 #include <algorithm>

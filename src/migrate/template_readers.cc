@@ -1,6 +1,3 @@
-// Finds the policies that would see `{{ }}` in a ConfigMap's values (templates) as plain text under
-// Portcullis, although Kyverno fills those variables in.
-
 #include "migrate/template_readers.h"
 
 #include <algorithm>

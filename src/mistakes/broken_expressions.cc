@@ -1,6 +1,3 @@
-// Finds the CEL and JMESPath expressions in a policy or exception that do not parse, or JMESPath
-// that calls an unknown function. A policy can load with these, and then fail on a request.
-
 #include "mistakes/broken_expressions.h"
 
 #include <algorithm>

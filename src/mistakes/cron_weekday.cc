@@ -1,6 +1,3 @@
-// Detects a policy that seems to read the weekday, the fifth field, from the cron schedule that
-// `time_to_cron` or `time.toCron` returns. That field is always `*`.
-
 #include "mistakes/cron_weekday.h"
 
 #include <algorithm>

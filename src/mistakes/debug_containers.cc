@@ -1,6 +1,3 @@
-// Warns of a policy that reads a Pod's ephemeral containers, but does not match the subresource
-// `pods/ephemeralcontainers`, through which `kubectl debug` adds them.
-
 #include "mistakes/debug_containers.h"
 
 #include <algorithm>

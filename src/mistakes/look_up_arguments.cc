@@ -1,6 +1,3 @@
-// Warns of a string field that a CEL policy passes to a lookup such as `resource.List` where
-// another type is needed. The compiler misses this, because `object` has no static type.
-
 #include "mistakes/look_up_arguments.h"
 
 #include <cstddef>

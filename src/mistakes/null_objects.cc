@@ -1,6 +1,3 @@
-// Finds CEL that reads a field of `oldObject` on CREATE, or of `object` on DELETE, where that
-// variable is null. A guard is a test, such as one of `request.operation`, that may avoid the read.
-
 #include "mistakes/null_objects.h"
 
 #include <algorithm>

@@ -1,5 +1,3 @@
-// Warns of common mistakes in a policy that loads, but does not do what its author meant.
-
 #include "mistakes/policy_mistakes.h"
 
 #include <algorithm>

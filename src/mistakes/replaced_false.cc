@@ -1,6 +1,3 @@
-// Warns of a classic policy's condition that reads a boolean as `FIELD || DEFAULT`. JMESPath's `||`
-// replaces `false` as well as an absent field, so `runAsNonRoot: false` would get the default.
-
 #include "mistakes/replaced_false.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Warns when an update of a trigger, or an edit of a policy, would replace generated random values
-// such as passwords. It also warns of the risks of rules that depend on who sent the request.
-
 #include "mistakes/replaced_values.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Warns of a label selector that can never match a subresource such as `pods/exec`, because such a
-// request does not carry the labels of its parent object.
-
 #include "mistakes/subresource_selectors.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Finds out how a classic rule reads templates, which are ConfigMap values with `{{ }}` variables.
-// It warns of the ways of reading that leave those variables unfilled.
-
 #include "mistakes/template_reads.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Warns of names in a classic policy's JMESPath that nothing defines, such as the `"none"` in `{{
-// request.namespace || "none" }}`, which JMESPath reads as a name and not as a string.
-
 #include "mistakes/undefined_names.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Warns of a policy that validates `spec.replicas`, but does not match the `scale` subresource,
-// through which `kubectl scale` and autoscalers change that field.
-
 #include "mistakes/unseen_scaling.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Reads the annotation `portcullis/templates` of a Kyverno policy. It lists the `context` entries
-// whose ConfigMaps hold `{{ }}` variables to be substituted.
-
 #include "model/template_entries.h"
 
 #include <algorithm>

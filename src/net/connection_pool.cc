@@ -1,5 +1,3 @@
-// Sends blocking HTTP requests with libcurl, and keeps idle connections for any thread to reuse.
-
 #include "net/connection_pool.h"
 
 #include <algorithm>

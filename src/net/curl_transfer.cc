@@ -1,6 +1,3 @@
-// Sets up libcurl for one HTTP request, including TLS and the proxy, and collects the response or
-// the error.
-
 #include "net/curl_transfer.h"
 
 #if __has_include(<nss.h>)

@@ -1,6 +1,3 @@
-// A blocking HTTP client for URLs that come from policies or image names. Before each request and
-// redirect, it checks the host and its addresses with a Guard, which holds the allowlist.
-
 #include "net/guarded_client.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Restores the fields that defaulting has dropped because our schemas do not know them. A newer API
-// server may send such fields, and the webhook's patch must not remove them.
-
 #include "patch/undeclared_fields.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Turns command-line paths into the manifests that would reach the cluster, and records what could
-// not be checked. A release is a Flux or Argo CD object that deploys other objects.
-
 #include "project/repository_reader.h"
 
 #include <algorithm>

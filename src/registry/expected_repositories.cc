@@ -1,6 +1,3 @@
-// Tracks the image repositories that a command will probably read, so that one token request to a
-// registry can cover several of them.
-
 #include "registry/expected_repositories.h"
 
 #include <cstddef>

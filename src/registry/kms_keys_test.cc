@@ -1,6 +1,3 @@
-// Tests the cache of public keys from a key management service (KMS): refreshes, outages and
-// disabled keys.
-
 #include "registry/kms_keys.h"
 
 #include <gtest/gtest.h>

@@ -1,6 +1,3 @@
-// Steps through the logins to try for an image repository: pull Secrets, the Docker configuration,
-// cloud providers, and finally anonymous access. The login that worked last time goes first.
-
 #include "registry/logins.h"
 
 #include <algorithm>

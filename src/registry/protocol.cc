@@ -1,6 +1,3 @@
-// Parses the image references, authentication challenges, Link headers and error responses of the
-// OCI distribution protocol, which image registries speak.
-
 #include "registry/protocol.h"
 
 #include <algorithm>

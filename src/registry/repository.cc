@@ -1,6 +1,3 @@
-// Reads manifests, blobs and referrers (artifacts attached to an image, such as signatures) from
-// one repository of an image registry. Content fetched by digest is checked against that digest.
-
 #include "registry/repository.h"
 
 #include <algorithm>

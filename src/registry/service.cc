@@ -1,6 +1,3 @@
-// Builds the network tasks that policies wait for: resolving an image tag, reading image metadata,
-// verifying signatures, and making HTTP calls. It also caches the results of verifications.
-
 #include "registry/service.h"
 
 #include <algorithm>

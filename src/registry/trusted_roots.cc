@@ -1,7 +1,3 @@
-// Finds and caches the Sigstore trusted root, which lists the CAs and logs to trust when verifying
-// a signature. It comes from the policy, from --trusted-root, or from a mirror that uses TUF (The
-// Update Framework).
-
 #include "registry/trusted_roots.h"
 
 #include <chrono>

@@ -1,6 +1,3 @@
-// Keeps the text report short when policies mutate, generate or delete many objects. It groups the
-// objects by policy and action, and shows one example for each group that is not a deletion.
-
 #include "report/change_groups.h"
 
 #include "base/count_text.h"

@@ -1,6 +1,3 @@
-// Turns the errors and warnings of `portcullis check` into findings, for the output formats that
-// annotate files, such as SARIF. Each kind of error becomes a rule, such as `check/unknown-field`.
-
 #include "report/check_findings.h"
 
 #include <string_view>

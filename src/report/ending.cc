@@ -1,6 +1,3 @@
-// Formats how a run ended, as text or JSON: its exit status, the causes of that status, and how
-// many objects were checked.
-
 #include "report/ending.h"
 
 #include <algorithm>

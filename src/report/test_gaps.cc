@@ -1,6 +1,3 @@
-// Formats the text of `test --gaps`. A gap is a violation from a test that the policy misses when
-// it is moved elsewhere, such as into an init container.
-
 #include "report/test_gaps.h"
 
 #include "base/count_text.h"

@@ -1,6 +1,3 @@
-// Classifies the API server's validation errors, such as a missing field or an unsupported value,
-// and gives each class a name, a title and a help text for reports.
-
 #include "report/validation_errors.h"
 
 #include <algorithm>

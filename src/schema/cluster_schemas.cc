@@ -1,6 +1,3 @@
-// Looks up the schemas that only the cluster knows: those of CRDs, of aggregated APIs, and of
-// built-in kinds if the cluster is newer than our tables.
-
 #include "schema/cluster_schemas.h"
 
 #include <atomic>

@@ -1,6 +1,3 @@
-// Reads the schemas in an API server's OpenAPI v3 document. It keeps only what a mutation needs to
-// merge a patch into an object, such as list types and merge keys.
-
 #include "schema/openapi_document.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Makes up the cluster objects that policies look up while `diff` searches for requests that the
-// old and new policies treat differently. A case is one such made-up request.
-
 #include "search/cluster.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Records which conditions of the policies have been true and which false, so that the search of
-// `diff` can steer towards new outcomes and report what it has not exercised.
-
 #include "search/conditions.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Compares the old and new policies' settings that affect only the background controllers, such as
-// `synchronize` and `schedule`, for `diff`.
-
 #include "search/controller_settings.h"
 
 #include <map>

@@ -1,6 +1,3 @@
-// Supports `test --coverage`: lists the validations of a policy by their paths, such as
-// `spec.validations[0]`, and tells whether a test result has made one of them fail.
-
 #include "search/coverage.h"
 
 #include "doc/path.h"

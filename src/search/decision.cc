@@ -1,6 +1,3 @@
-// Summarises what a set of policies does with one object (its "decision": admit, deny, mutate,
-// generate or delete), and compares the decisions of the old and new policies for `diff`.
-
 #include "search/decision.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Builds the tree of the request fields that policies read or write, with the constants that they
-// use. The search of `diff` varies those fields.
-
 #include "search/reads.h"
 
 #include <algorithm>

@@ -1,5 +1,3 @@
-// Tests which fields and constants the search of `diff` takes from a policy.
-
 #include "search/reads.h"
 
 #include <gtest/gtest.h>

@@ -1,6 +1,3 @@
-// Chooses the kinds of object that the search of `diff` makes up, from what the old and new
-// policies match.
-
 #include "search/targets.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Evaluates one made-up admission request (a "case") under the old and the new policies, for
-// `diff`. If they decide differently, it reduces the request to the fields that matter.
-
 #include "search/trial.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Chooses the values that the search of `diff` tries in a field: values at and around a policy's
-// constants, and small valid examples.
-
 #include "search/values.h"
 
 #include <algorithm>

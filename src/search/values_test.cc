@@ -1,5 +1,3 @@
-// Tests the values that the search of `diff` derives from a policy's constants.
-
 #include "search/values.h"
 
 #include <gtest/gtest.h>

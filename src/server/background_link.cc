@@ -1,6 +1,3 @@
-// Starts the background controllers inside the server, with their own API client, and gives them
-// the policies that the server has loaded.
-
 #include "server/background_link.h"
 
 #include <memory>

@@ -1,5 +1,3 @@
-// Loads and reloads the CA file of --client-ca, which verifies the API server's client certificate.
-
 #include "server/client_authority.h"
 
 #include <utility>

@@ -1,6 +1,3 @@
-// Wires up the parts of the webhook server that talk to the API server: the watches of policies,
-// lookups, leader election, webhook registration and policy status.
-
 #include "server/cluster_link.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Strips CustomResourceDefinitions down to what the server needs, and keeps their schemas
-// compressed until a mutation needs one.
-
 #include "server/crd_schemas.h"
 
 #include <cstddef>

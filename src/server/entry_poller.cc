@@ -1,6 +1,3 @@
-// Refreshes each GlobalContextEntry that has an `apiCall` once per refreshInterval, and stores the
-// response for policies to read.
-
 #include "server/entry_poller.h"
 
 #include <algorithm>

@@ -1,5 +1,3 @@
-// Counts how often each PolicyException exempts something at admission, for a Prometheus metric.
-
 #include "server/exception_uses.h"
 
 #include <cstddef>

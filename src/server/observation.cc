@@ -1,5 +1,3 @@
-// Under `serve --observe`, counts and logs what enforcing the policies would have done to requests.
-
 #include "server/observation.h"
 
 #include <set>

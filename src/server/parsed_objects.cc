@@ -1,6 +1,3 @@
-// Parses the cluster's policies, exceptions and CRDs for each reload, and reuses the parsed form of
-// unchanged policies and exceptions.
-
 #include "server/parsed_objects.h"
 
 #include <set>

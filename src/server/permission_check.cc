@@ -1,6 +1,3 @@
-// When a policy or a TTL label is written, checks that the installation has the RBAC permissions
-// and controllers for it. What is missing becomes an admission warning or a denial.
-
 #include "server/permission_check.h"
 
 #include <algorithm>

@@ -1,7 +1,3 @@
-// Enforces the time and memory limits of each policy during one admission evaluation. A "tier" is
-// the kind of thread that evaluates the request (budgets.h). A "guest" is a namespaced or Audit
-// policy that runs on a heavy worker meant for the other policies.
-
 #include "server/policy_meter.h"
 
 #include <algorithm>

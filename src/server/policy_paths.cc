@@ -1,6 +1,3 @@
-// Finds the directories to watch for changes below the paths of --policies, and the files there
-// that were not read.
-
 #include "server/policy_paths.h"
 
 #include <filesystem>

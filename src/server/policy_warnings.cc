@@ -1,6 +1,3 @@
-// Builds the admission warnings for a policy or PolicyException that is valid, but may not work as
-// intended in this cluster.
-
 #include "server/policy_warnings.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Fetches and refreshes the cluster's /openapi/v3 documents for the API groups that policies mutate
-// with an ApplyConfiguration, if neither a CRD nor our built-in tables have their schemas.
-
 #include "server/published_schemas.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Watches one of the four RBAC kinds, and applies its changes to the index from which policies
-// learn a user's roles.
-
 #include "server/rbac_watch.h"
 
 #include <utility>

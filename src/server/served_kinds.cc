@@ -1,6 +1,3 @@
-// Builds stand-in CustomResourceDefinitions from API discovery for the kinds that are not built in,
-// such as those of aggregated APIs. They give policies each kind's scope and resource name.
-
 #include "server/served_kinds.h"
 
 #include <string_view>

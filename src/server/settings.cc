@@ -1,6 +1,3 @@
-// Reads the settings in Kyverno's ConfigMap, such as resource filters and webhook selectors, and
-// combines them with the server's flags.
-
 #include "server/settings.h"
 
 #include <algorithm>

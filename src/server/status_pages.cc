@@ -1,5 +1,3 @@
-// Builds the response bodies of the server's /readyz and /metrics endpoints.
-
 #include "server/status_pages.h"
 #include "background/runtime.h"
 

@@ -1,6 +1,3 @@
-// Finds the namespaced policies whose generate or mutate-existing rules need a request in another
-// API version than the one in which their shared webhook received it.
-
 #include "server/unconverted_triggers.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Reads the `cosign` field of a policy's attestor, which says who must have signed an image: a key,
-// a certificate or a keyless identity.
-
 #include "signature/attestor_document.h"
 
 #include "json/json.h"

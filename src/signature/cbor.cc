@@ -1,5 +1,3 @@
-// A small parser for CBOR (RFC 8949), the binary format of Notary's COSE signature envelopes.
-
 #include "signature/cbor.h"
 
 #include "base/text.h"

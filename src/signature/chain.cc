@@ -1,6 +1,3 @@
-// Parses the X.509 certificates that come with image signatures, and validates their chains with
-// OpenSSL at a given time.
-
 #include "signature/chain.h"
 
 #include <ctime>

@@ -1,6 +1,3 @@
-// Helpers for reading the fields of JSON documents in signature verification, such as Sigstore
-// bundles, and for converting base64, hexadecimal and times.
-
 #include "signature/decode.h"
 
 #include <algorithm>

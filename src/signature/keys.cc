@@ -1,6 +1,3 @@
-// The OpenSSL operations behind image verification: reading PEM and public keys, computing digests,
-// and checking ECDSA, RSA and Ed25519 signatures.
-
 #include "signature/keys.h"
 
 #include <openssl/ec.h>

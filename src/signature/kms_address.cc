@@ -1,6 +1,3 @@
-// Parses the address of a signing key in a key management service (KMS), in cosign's syntax, such
-// as `awskms:///alias/ci`.
-
 #include "signature/kms_address.h"
 
 #include <array>

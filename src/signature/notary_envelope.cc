@@ -1,6 +1,3 @@
-// Reads a Notary Project signature in either of its envelope formats, JWS (JSON) or COSE (CBOR),
-// and checks its headers.
-
 #include "signature/notary_envelope.h"
 
 #include <algorithm>

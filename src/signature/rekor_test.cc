@@ -1,6 +1,3 @@
-// Tests the checks of entries from Rekor, Sigstore's transparency log: that an entry records the
-// signature, and that the log contains the entry.
-
 #include "signature/rekor.h"
 
 #include <gtest/gtest.h>

@@ -1,6 +1,3 @@
-// Checks whether the certificates of a Notary signature are revoked, by asking the OCSP responders
-// and downloading the certificate revocation lists (CRLs) that they name.
-
 #include "signature/revocation.h"
 
 #include <openssl/ocsp.h>

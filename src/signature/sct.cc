@@ -1,6 +1,3 @@
-// Verifies the signed certificate timestamp (SCT) in a signing certificate, which shows that the
-// certificate was submitted to a trusted certificate transparency log.
-
 #include "signature/sct.h"
 
 #include <openssl/ct.h>

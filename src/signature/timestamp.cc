@@ -1,6 +1,3 @@
-// Verifies RFC 3161 timestamps, with which a timestamp authority (TSA) confirms that a signature
-// existed at a certain time.
-
 #include "signature/timestamp.h"
 
 #include <openssl/cms.h>

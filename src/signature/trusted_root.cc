@@ -1,6 +1,3 @@
-// Reads a Sigstore trusted root from trusted_root.json or from PEM files. It lists the CAs,
-// transparency logs and timestamp authorities to trust when verifying image signatures.
-
 #include "signature/trusted_root.h"
 
 #include "json/json.h"

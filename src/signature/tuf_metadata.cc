@@ -1,6 +1,3 @@
-// Parses the signed metadata files of The Update Framework (TUF), through which Sigstore publishes
-// its trusted root, and checks that enough trusted keys have signed them.
-
 #include "signature/tuf_metadata.h"
 
 #include <algorithm>

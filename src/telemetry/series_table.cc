@@ -1,6 +1,3 @@
-// Bounds the cardinality of Prometheus metrics whose labels come from requests and policies. As the
-// table fills up, new series lose labels, but no count is lost.
-
 #include "telemetry/series_table.h"
 
 #include "base/hash.h"

@@ -1,6 +1,3 @@
-// Parses the annotation with which a Test accepts findings of `test --gaps`. A move is a place to
-// which a violation is moved, such as an init container.
-
 #include "testfile/intended_gaps.h"
 
 #include <algorithm>

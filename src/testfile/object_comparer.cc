@@ -1,6 +1,3 @@
-// Compares the objects that policies mutate and generate with the expected objects in a test's
-// files.
-
 #include "testfile/object_comparer.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Builds the OpenSSL store of the CAs that outgoing TLS connections trust, and rebuilds it when a
-// CA file changes.
-
 #include "transport/trust_store.h"
 
 #include <openssl/err.h>

@@ -1,7 +1,3 @@
-// Implements Node, with which validation rules navigate a Kubernetes object and report errors in
-// the API server's format. It is a position in the object, and has nothing to do with a cluster's
-// Nodes.
-
 #include "validation/node.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Checks a new Pod's requests and limits against a LimitRange or ResourceQuota, as the admission
-// plugins LimitRanger and ResourceQuota do. A quota's current usage is not checked.
-
 #include "validation/resource_bounds.h"
 
 #include <array>

@@ -1,6 +1,3 @@
-// Checks of single values that many Kubernetes kinds share, such as DNS names, ports, percentages
-// and IP addresses. Errors have the API server's wording.
-
 #include "validation/values.h"
 
 #include <algorithm>

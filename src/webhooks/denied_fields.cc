@@ -1,6 +1,3 @@
-// Builds the admission warnings that tell the client of a denied request which field broke each
-// rule.
-
 #include "webhooks/denied_fields.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Explains why the API server would not call a webhook for a request, such as a false match
-// condition.
-
 #include "webhooks/explained_hooks.h"
 
 #include <algorithm>

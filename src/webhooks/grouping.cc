@@ -1,7 +1,3 @@
-// Merges policies into few admission webhooks. A PolicyNeed is what one policy needs from a
-// webhook, a filter is its selectors and match conditions, and a tenant is a namespace with
-// namespaced policies. A shared webhook also answers for other policies, its guests.
-
 #include "webhooks/grouping.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Reads housekeeping.yaml, the table of the requests with which Kubernetes ends Pods and keeps
-// nodes in service. It builds the CEL match conditions that keep policies from blocking them.
-
 #include "webhooks/housekeeping.h"
 
 #include <cstddef>

@@ -1,6 +1,3 @@
-// Builds the webhooks, and their CEL match conditions, that keep users from forging the
-// `generate.kyverno.io/` labels by which a generate rule recognises its objects.
-
 #include "webhooks/label_protection.h"
 
 #include <cstddef>

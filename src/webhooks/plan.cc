@@ -1,7 +1,3 @@
-// Divides policies among admission webhooks, and sets their order, reinvocation and timeouts. A
-// PolicyNeed is what one policy needs from a webhook. A tenant is a namespace with namespaced
-// policies.
-
 #include "webhooks/plan.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Builds and answers the dry-run request for a Lease with which the leader tests that the API
-// server can reach Portcullis's webhooks.
-
 #include "webhooks/probe.h"
 
 #include <cstddef>

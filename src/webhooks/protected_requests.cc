@@ -1,6 +1,3 @@
-// Keeps token and access reviews, Events and changes to policies away from policies that match them
-// only by a wildcard, so that no policy can lock users out of the cluster.
-
 #include "webhooks/protected_requests.h"
 
 #include <algorithm>

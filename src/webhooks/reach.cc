@@ -1,6 +1,3 @@
-// Finds policies and rules that no admission request can reach, for example because they match a
-// version that is not served or a namespace that the webhooks skip.
-
 #include "webhooks/reach.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Recognises the requests that bring new nodes into service. They must pass while Portcullis is
-// down, because it may need those nodes to start.
-
 #include "webhooks/recovery.h"
 
 #include <algorithm>

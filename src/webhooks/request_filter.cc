@@ -1,6 +1,3 @@
-// Applies `resourceFilters`, `excludeUsernames` and the similar settings of Kyverno's ConfigMap,
-// which exempt requests from policies.
-
 #include "webhooks/request_filter.h"
 
 #include <algorithm>

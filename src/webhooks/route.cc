@@ -1,6 +1,3 @@
-// Builds and parses `route.REVISION.KIND.MODE`, the segment of a webhook's URL that tells a replica
-// which policies to evaluate.
-
 #include "webhooks/route.h"
 
 #include <algorithm>

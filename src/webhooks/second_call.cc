@@ -1,6 +1,3 @@
-// Sets and removes a temporary annotation (the "mark"), which keeps a later mutating webhook from
-// repeating classic Kyverno rules on their own result.
-
 #include "webhooks/second_call.h"
 
 #include <string>

@@ -1,6 +1,3 @@
-// Validates admission requests that write a policy, an exception or a GlobalContextEntry, so that
-// an invalid one is denied.
-
 #include "webhooks/write_checks.h"
 
 #include <algorithm>

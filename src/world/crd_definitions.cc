@@ -1,6 +1,3 @@
-// Keeps the CRDs among the checked manifests. If several define one kind differently, it picks for
-// each object the definition nearest to its file.
-
 #include "world/crd_definitions.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Builds the hint that tells a policy's author how to fix an evaluation error, such as a missing
-// key.
-
 #include "world/error_hints.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Compares the variants of a manifest: the objects that result when several Flux Kustomizations
-// deploy it with different variables.
-
 #include "world/flux_variants.h"
 
 #include <map>

@@ -1,5 +1,3 @@
-// Builds hints for errors in loading policies, such as a misspelled policy name or missing quotes.
-
 #include "world/load_hints.h"
 
 #include <string_view>

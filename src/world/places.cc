@@ -1,6 +1,3 @@
-// Turns the names of input files into absolute paths, so that results do not depend on how a path
-// was spelled on the command line.
-
 #include "world/places.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Splits text into lines at the same line breaks as the YAML parser, which include CR and three
-// Unicode characters.
-
 #include "yaml/line_breaks.h"
 
 #include <cstddef>

@@ -1,6 +1,3 @@
-// Runs each cleanup policy when its cron schedule is due, records Events for the deletions, and
-// stores the time of the run in the policy's status.
-
 #include "background/cleanup/cleanup_controller.h"
 
 #include <algorithm>

@@ -1,5 +1,3 @@
-// Watches the objects that have the label cleanup.kyverno.io/ttl, and deletes them when it expires.
-
 #include "background/cleanup/ttl_controller.h"
 
 #include <algorithm>

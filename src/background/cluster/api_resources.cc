@@ -1,5 +1,3 @@
-// Looks up resources and kinds in the result of API discovery, and builds their URL paths.
-
 #include "background/cluster/api_resources.h"
 
 #include <algorithm>

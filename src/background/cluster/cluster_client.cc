@@ -1,6 +1,3 @@
-// Gives the controllers' worker threads blocking get, list and discovery calls to the API server.
-// An event loop on another thread sends the requests.
-
 #include "background/cluster/cluster_client.h"
 
 #include <algorithm>

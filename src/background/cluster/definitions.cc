@@ -1,5 +1,3 @@
-// Reads whether a CustomResourceDefinition exists, when it was created, and if it is being deleted.
-
 #include "background/cluster/definitions.h"
 
 #include "background/cluster/objects.h"

@@ -1,5 +1,3 @@
-// Finds the resources that a policy names only in API versions which the cluster does not serve.
-
 #include "background/cluster/named_versions.h"
 
 #include <algorithm>

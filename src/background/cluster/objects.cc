@@ -1,6 +1,3 @@
-// Helpers that hash and compare Kubernetes objects, and read from their metadata when they were
-// written and by whom.
-
 #include "background/cluster/objects.h"
 
 #include <algorithm>

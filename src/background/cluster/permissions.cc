@@ -1,5 +1,3 @@
-// Asks the API server, with access reviews and rules reviews, what RBAC allows.
-
 #include "background/cluster/permissions.h"
 
 #include <algorithm>

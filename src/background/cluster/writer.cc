@@ -1,6 +1,3 @@
-// Creates, updates and deletes objects for the background controllers. Updates and deletions carry
-// the object's UID and resourceVersion, so that they fail if it has changed meanwhile.
-
 #include "background/cluster/writer.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Writes Kubernetes Events about policy results, at a limited rate. A repeated event raises the
-// count in the `series` of the existing Event.
-
 #include "background/reports/events.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Watches and compiles the ValidatingAdmissionPolicies and MutatingAdmissionPolicies that ask for
-// reports, so that background scans can evaluate them.
-
 #include "background/reports/native_policies.h"
 
 #include <string_view>

@@ -1,7 +1,3 @@
-// Runs the background scans. It watches objects and their PolicyReports, lists objects again when
-// policies change, and queues those whose report may be out of date. A "pass" is a scan of the
-// objects of one resource, page by page.
-
 #include "background/reports/report_scanner.h"
 
 #include <algorithm>

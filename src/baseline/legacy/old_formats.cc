@@ -1,6 +1,3 @@
-// Matches problems against the entries that older Portcullis versions wrote into a baseline (the
-// committed file of accepted problems), and warns if those entries may hide new violations.
-
 #include "baseline/legacy/old_formats.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Records the values of a CEL expression's parts while it is evaluated, for `portcullis explain`.
-// Of each loop it keeps the one iteration that best explains the result.
-
 #include "cel/eval/trace.h"
 
 namespace portcullis::cel {

@@ -1,5 +1,3 @@
-// Implements the types in which the CLI's commands and flags are declared.
-
 #include "cli/args/command.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Derives the keys of portcullis.yaml, and the list of flags that name input files, from the
-// declarations of the CLI's flags.
-
 #include "cli/args/settings.h"
 
 #include <algorithm>

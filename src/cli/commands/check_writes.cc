@@ -1,6 +1,3 @@
-// Runs the admission webhook's validation of Kyverno policies and exceptions offline, so that
-// `portcullis check` reports what `kubectl apply` would reject.
-
 #include "cli/commands/check_writes.h"
 
 #include <algorithm>

@@ -1,7 +1,3 @@
-// Speeds up `diff --since` by finding the manifest files that need no second evaluation. The old
-// revision's results for a file can be reused if the file, the policies, the settings and the
-// objects that policies look up are unchanged.
-
 #include "cli/commands/diff_reuse.h"
 
 #include <algorithm>

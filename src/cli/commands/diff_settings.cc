@@ -1,6 +1,3 @@
-// Finds the changed keys of portcullis.yaml whose effect `diff --since` does not compare, such as
-// `baseline` and `strict`, so that its report can name them.
-
 #include "cli/commands/diff_settings.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Prints what `migrate plan` and `migrate check` have found about a move from Kyverno to
-// Portcullis, as text or as a JSON or YAML list.
-
 #include "cli/commands/migrate_findings.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Connects `migrate plan` and `migrate status` to the cluster. It reads the installations of
-// Kyverno and Portcullis, and loads the cluster's policies as the Portcullis server would.
-
 #include "cli/commands/migration_site.h"
 
 #include <utility>

@@ -1,7 +1,3 @@
-// Checks admission policies and webhook configurations that an API server is to read from disk,
-// from its `staticManifestsDir` (KEP-5793). It reports the mistakes that would keep the API server
-// from starting.
-
 #include "cli/commands/static_manifests.h"
 
 #include <algorithm>

@@ -1,7 +1,3 @@
-// Builds the report of `test --gaps`. That flag moves a test's violation to another place, such as
-// an init container, and a gap is a moved violation that the policy admits. Each gap is shown as a
-// request that reproduces it.
-
 #include "cli/commands/test_gaps.h"
 
 #include <algorithm>

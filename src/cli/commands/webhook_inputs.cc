@@ -1,6 +1,3 @@
-// Detects a webhook configuration with a wrong apiVersion or kind, which `webhooks check` and
-// `webhooks route` would otherwise skip as an unrelated object.
-
 #include "cli/commands/webhook_inputs.h"
 
 #include <string>

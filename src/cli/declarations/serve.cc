@@ -1,5 +1,3 @@
-// Declares `serve` and its flags.
-
 #include "cli/commands/commands.h"
 #include "cli/declarations/declarations.h"
 #include "cli/declarations/shared_flags.h"

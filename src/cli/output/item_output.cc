@@ -1,6 +1,3 @@
-// Prints a list and its closing counts as text, JSON or YAML, for commands such as `scan --plan`.
-// Each item is printed as it arrives, so the list is not kept in memory.
-
 #include "cli/output/item_output.h"
 
 #include <cstddef>

@@ -1,6 +1,3 @@
-// Translates a Kyverno policy and its exceptions into a ValidatingAdmissionPolicy or
-// MutatingAdmissionPolicy with a binding, or says why that is impossible.
-
 #include "controllers/native/translate.h"
 
 #include <algorithm>

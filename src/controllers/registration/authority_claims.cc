@@ -1,6 +1,3 @@
-// Collects the CA certificates for the webhooks' caBundle. Each replica "claims" the CAs that it
-// needs by listing them, with an end time, in an annotation of the Lease.
-
 #include "controllers/registration/authority_claims.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Holds back a new TLS serving certificate until the caBundle of the registered webhooks trusts it,
-// or the old certificate is no longer usable.
-
 #include "controllers/registration/certificate_gate.h"
 
 #include <ctime>

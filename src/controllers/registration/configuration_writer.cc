@@ -1,6 +1,3 @@
-// Reconciles one ValidatingWebhookConfiguration or MutatingWebhookConfiguration. If the API server
-// refuses it, dry runs find the parts to omit. Webhooks that the API server weakens are reported.
-
 #include "controllers/registration/configuration_writer.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Builds the JSON of the webhook configuration that the policies need, either whole or without the
-// parts that the API server refuses.
-
 #include "controllers/registration/wanted_configuration.h"
 
 #include <map>

@@ -1,6 +1,3 @@
-// Compares a webhook configuration as it was sent with what the API server stored, to find webhooks
-// that were removed or weakened, for example by a narrower namespaceSelector.
-
 #include "controllers/registration/webhook_edits.h"
 
 #include <algorithm>

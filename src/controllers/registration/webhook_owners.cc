@@ -1,6 +1,3 @@
-// Watches the ClusterRole and ClusterRoleBinding that the webhook configurations name in their
-// ownerReferences, so that the garbage collector removes the webhooks after an uninstall.
-
 #include "controllers/registration/webhook_owners.h"
 
 #include <uv.h>

@@ -1,6 +1,3 @@
-// Checks that the API server can reach the webhook. The leader periodically creates a Lease as a
-// dry run, and looks for the webhook's answer in the response.
-
 #include "controllers/registration/webhook_probe.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Reads a policy's rules to work out which controllers, RBAC permissions, lookups and network
-// access the policy needs from the installation.
-
 #include "controllers/requirements/requirements.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Sends and caches the SubjectAccessReviews behind the status conditions of policies, and
-// periodically queues the policies again to notice changes to RBAC.
-
 #include "controllers/status/permission_watch.h"
 
 #include <utility>

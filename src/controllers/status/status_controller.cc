@@ -1,6 +1,3 @@
-// Writes the `status` of Kyverno policies after their webhooks have been registered: whether a
-// policy is ready, and which permissions or settings it lacks.
-
 #include "controllers/status/status_controller.h"
 
 #include <algorithm>

@@ -1,7 +1,3 @@
-// Combines values while a classic policy is translated to CEL. Such a value is a list of cases:
-// each is one thing that it can be (a CEL expression, null, missing or an error), with the CEL
-// condition under which that happens.
-
 #include "convert/language/cases.h"
 
 #include <algorithm>

@@ -1,7 +1,3 @@
-// Translates calls of JMESPath functions into CEL. `Cases` (cases.h) lists what a value can be,
-// such as null or missing, each with a CEL condition. A call without a CEL equivalent declines the
-// policy, which leaves it unconverted.
-
 #include "convert/language/functions.h"
 
 #include <algorithm>

@@ -1,5 +1,3 @@
-// Converts all classic policies that `convert` has read, on several threads, and reports progress.
-
 #include "convert/repository/batch.h"
 
 #include <chrono>

@@ -1,7 +1,3 @@
-// Checks each converted policy against the other inputs of `convert`, such as Kustomize patches and
-// existing policies of the same name. A conflict declines the policy (leaves it unconverted), or
-// asks the user for a review.
-
 #include "convert/repository/conflicts.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Finds the patches and variables that Kustomize, Flux and Argo CD apply to classic policies when
-// they deploy them. `convert` needs these, because a patch would not reach the converted policy.
-
 #include "convert/repository/deployment.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Writes the instructions that `convert` prints for the work left to its user: which patches and
-// Helm charts to rewrite, and which classic policies and exceptions to delete or keep.
-
 #include "convert/repository/remaining.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Formats the summary that `convert` prints: what each classic policy became, or why it was
-// declined (left unconverted), and how the new policies behave differently.
-
 #include "convert/repository/summary.h"
 
 #include <algorithm>

@@ -1,7 +1,3 @@
-// Edits the text of CEL that a classic rule already contains, for use in the converted policy. It
-// renames variables, and adds guards: has() tests that make an expression false, instead of an
-// error, if a field is missing.
-
 #include "convert/rules/authored_cel.h"
 
 #include <algorithm>

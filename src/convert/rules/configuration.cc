@@ -1,6 +1,3 @@
-// Writes a classic strategic merge patch as the ApplyConfiguration of a MutatingPolicy, such as
-// `Object{spec: Object.spec{hostPID: false}}`, and decides when that form can be used.
-
 #include "convert/rules/configuration.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Translates the `match` and `exclude` of a classic Kyverno rule into the `resourceRules` of a CEL
-// policy, and into a CEL condition for the rest, such as names, labels and subjects.
-
 #include "convert/rules/selection.h"
 
 #include <algorithm>

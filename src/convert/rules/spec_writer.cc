@@ -1,6 +1,3 @@
-// Assembles the `spec` of a policy that `convert` writes: it prints the CEL expressions, declares
-// their variables, and adds the match conditions and the fields that all kinds share.
-
 #include "convert/rules/spec_writer.h"
 
 #include <algorithm>

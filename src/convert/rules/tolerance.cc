@@ -1,6 +1,3 @@
-// Shortens a converted policy that admits updates of objects which already violate it
-// (`allowExistingViolations`). Each check is written once, for both `object` and `oldObject`.
-
 #include "convert/rules/tolerance.h"
 
 #include <algorithm>

@@ -1,7 +1,3 @@
-// A manifest without a namespace is evaluated in `default`, but may be deployed anywhere. For
-// --post-renderer, this file evaluates it in other namespaces too, and reports an error if a policy
-// may deny it or mutate it differently there.
-
 #include "pipeline/changes/assumed_namespace.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Implements --from-cluster: reads the Kubernetes version and the CRDs from the API server, so that
-// local manifests are checked against the kinds that the cluster serves.
-
 #include "pipeline/cluster/cluster_kinds.h"
 
 #include <cstddef>

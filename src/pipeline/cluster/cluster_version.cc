@@ -1,6 +1,3 @@
-// Reads the API server's /version, and makes the run target that Kubernetes version unless the user
-// has chosen one.
-
 #include "pipeline/cluster/cluster_version.h"
 
 #include <string>

@@ -1,6 +1,3 @@
-// Lists a cluster's stored policy reports and evaluates its objects again, so that `scan
-// --compare-reports` and `migrate plan` can show where Portcullis disagrees with them.
-
 #include "pipeline/cluster/compare_reports.h"
 
 #include <vector>

@@ -1,7 +1,3 @@
-// Gives `scan` and the commands with --cluster read-only access to a cluster. It loads the
-// cluster's CRDs, policies and exceptions, and lists the objects that the policies match and the
-// command line selects.
-
 #include "pipeline/cluster/live_cluster.h"
 
 #include <algorithm>

@@ -1,7 +1,3 @@
-// Evaluates an object that is stored in a cluster. `apply --cluster` treats it as an admission
-// request. `scan` validates it as stored and previews mutations separately, so that a mutation that
-// was never applied cannot hide a violation.
-
 #include "pipeline/cluster/object_check.h"
 
 #include <algorithm>

@@ -1,7 +1,3 @@
-// Builds the Pod or Job that a Kubernetes controller would create from a workload's template, with
-// the labels, owner references and other fields that the controller adds. Policies can then be
-// tried on the next Pod of a Deployment, StatefulSet, CronJob or other workload.
-
 #include "pipeline/cluster/workloads.h"
 
 #include <algorithm>

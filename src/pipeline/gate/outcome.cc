@@ -1,6 +1,3 @@
-// Turns the counts of a finished run, such as input errors, policy failures and warnings, into its
-// exit status and the reasons that are shown for it.
-
 #include "pipeline/gate/outcome.h"
 
 #include "base/count_text.h"

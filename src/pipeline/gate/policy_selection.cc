@@ -1,5 +1,3 @@
-// Implements --only and --severity, which choose the policies whose results count.
-
 #include "pipeline/gate/policy_selection.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Lets policies look up the Namespaces that the API server creates itself, such as kube-system,
-// even if the checked manifests do not define them.
-
 #include "pipeline/inputs/built_in_namespaces.h"
 
 #include <string_view>

@@ -1,6 +1,3 @@
-// Warns about a PolicyException that has expired or expires within 14 days, according to its
-// `expiresAt` or its TTL label, and about a TTL label that cannot be parsed.
-
 #include "pipeline/inputs/exception_expiry.h"
 
 #include <string>

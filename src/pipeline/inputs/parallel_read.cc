@@ -1,6 +1,3 @@
-// Parses many small manifest files in batches on several threads, and hands their documents to the
-// caller in file order.
-
 #include "pipeline/inputs/parallel_read.h"
 
 #include <algorithm>

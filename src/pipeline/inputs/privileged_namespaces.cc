@@ -1,7 +1,3 @@
-// Decides whether an object certainly belongs to a Namespace that enforces the Pod Security level
-// `privileged`. A repository may define that Namespace once for each cluster, so the definitions
-// nearest to the object's file decide.
-
 #include "pipeline/inputs/privileged_namespaces.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Finds the files that Kyverno CLI tests and Chainsaw tests use as data, so that they are not
-// reported as stray manifests in a directory of policies.
-
 #include "pipeline/inputs/test_data.h"
 
 #include <filesystem>

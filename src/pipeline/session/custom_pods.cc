@@ -1,6 +1,3 @@
-// Recognizes custom resources that create Pods, such as an Argo Rollout, by the Pod fields in their
-// spec. A run on files never sees those Pods, so it must report them as unchecked.
-
 #include "pipeline/session/custom_pods.h"
 
 #include <algorithm>

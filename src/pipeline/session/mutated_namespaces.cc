@@ -1,7 +1,3 @@
-// With --check-pods, answers the lookups of policies as a cluster would: with Namespaces as the
-// policies have mutated them, and with the LimitRanges and ResourceQuotas ("limits") that the
-// policies generate for them.
-
 #include "pipeline/session/mutated_namespaces.h"
 
 #include <functional>

@@ -1,7 +1,3 @@
-// Predicts whether a workload could start its Pods. It builds the Pod (and for a CronJob the Job)
-// that the controller would create, and runs that request through the policies and the API server's
-// own checks (docs/workloads.md).
-
 #include "pipeline/session/rollout.h"
 
 #include <algorithm>

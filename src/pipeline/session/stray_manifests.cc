@@ -1,6 +1,3 @@
-// Reports manifests that were passed as policies by mistake, and so were not checked. That happens
-// with `-r apps/*`, because -r takes only the first path that the shell expands.
-
 #include "pipeline/session/stray_manifests.h"
 
 #include <algorithm>

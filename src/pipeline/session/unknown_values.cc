@@ -1,6 +1,3 @@
-// A Flux `${VAR}` without a value makes some policy results meaningless. This file tries other
-// values in the variable's field, and turns ("withdraws") the results that depend on it into skips.
-
 #include "pipeline/session/unknown_values.h"
 
 #include <algorithm>

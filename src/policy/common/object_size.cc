@@ -1,5 +1,3 @@
-// Checks that an object that a policy has mutated or generated is small enough for the API server.
-
 #include "policy/common/object_size.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Finds which inputs a policy's expressions depend on: the object, the old object, the requesting
-// user, the clock and so on.
-
 #include "policy/common/reads.h"
 
 #include <algorithm>

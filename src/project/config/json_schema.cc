@@ -1,6 +1,3 @@
-// Converts a JSON Schema into the structural schema of a CRD, so that a custom resource can be
-// validated without its CRD.
-
 #include "project/config/json_schema.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Expands a `--schemas` location into the files or URLs that may hold a custom resource's JSON
-// Schema.
-
 #include "project/config/schema_locations.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Finds the files that a change affects through a kustomization, a Helm chart or a release (a Flux
-// or Argo CD object that deploys other objects), for --changed-since.
-
 #include "project/coverage/affected_files.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Reports Helm charts that may be installed with other values than this run has rendered them with.
-// A release is a Flux or Argo CD object that installs a chart.
-
 #include "project/coverage/chart_coverage.h"
 
 #include <algorithm>

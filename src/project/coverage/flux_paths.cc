@@ -1,6 +1,3 @@
-// Searches the directory that a Flux Kustomization deploys for hidden manifests, and for mistakes
-// that keep Flux from applying anything.
-
 #include "project/coverage/flux_paths.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Detects when a release (a Flux or Argo CD object that deploys other objects) deploys something
-// other than what this run has checked, for example because it patches the manifests.
-
 #include "project/coverage/outside_releases.h"
 
 #include <algorithm>

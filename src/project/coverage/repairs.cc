@@ -1,6 +1,3 @@
-// Decides whether an invalid field of a manifest may still be corrected before deployment, by an
-// overlay, Helm values, or a release (a Flux or Argo CD object that deploys the manifest).
-
 #include "project/coverage/repairs.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Finds the Helm values files that a templated name such as `values/{{ .Env }}.yaml` may mean, by
-// treating the template's expressions as wildcards.
-
 #include "project/discovery/computed_names.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Recognises the files of deployment tools that Portcullis does not run, such as Helmfile and
-// Terraform, and finds the Helm charts and values files that they name.
-
 #include "project/discovery/other_tools.h"
 
 #include <algorithm>

@@ -1,5 +1,3 @@
-// Finds Kubernetes objects that one Kustomize build, Flux directory or Helm chart defines twice.
-
 #include "project/discovery/repeated_objects.h"
 
 #include <map>

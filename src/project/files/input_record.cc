@@ -1,6 +1,3 @@
-// Records whether each input file was used, skipped or left unchecked, so that none is dropped
-// silently.
-
 #include "project/files/input_record.h"
 
 #include <algorithm>

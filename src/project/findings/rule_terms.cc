@@ -1,6 +1,3 @@
-// Collects the field names and constants in a policy rule. Callers try them in an object to learn
-// which fields decide the rule's verdict.
-
 #include "project/findings/rule_terms.h"
 
 #include <algorithm>

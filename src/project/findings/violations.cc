@@ -1,6 +1,3 @@
-// Finds the further violations behind a failed policy rule, which reports only its first. It
-// repairs the reported field in a copy of the object, and evaluates the rule again.
-
 #include "project/findings/violations.h"
 
 #include <algorithm>

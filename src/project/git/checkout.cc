@@ -1,6 +1,3 @@
-// Writes a git revision into a temporary directory, without changing the user's repository, so that
-// its manifests can be compared with the working tree's.
-
 #include "project/git/checkout.h"
 
 #include <cstdint>

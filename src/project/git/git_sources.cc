@@ -1,5 +1,3 @@
-// Clones a git repository that the user has given as a URL in place of a local path.
-
 #include "project/git/git_sources.h"
 
 #include <algorithm>

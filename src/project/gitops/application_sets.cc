@@ -1,6 +1,3 @@
-// Expands an Argo CD ApplicationSet into its Applications without a cluster, for the generators
-// `list`, `git` and `matrix`.
-
 #include "project/gitops/application_sets.h"
 
 #include <fnmatch.h>

@@ -1,6 +1,3 @@
-// Reproduces how Argo CD reads one source of an Application: which tool renders it, which files it
-// deploys, and which build variables are substituted.
-
 #include "project/gitops/argo_source.h"
 
 #include <fnmatch.h>

@@ -1,6 +1,3 @@
-// Renders a Helm chart as a Flux HelmRelease or an Argo CD Application would, with its values,
-// dependencies and post-renderers.
-
 #include "project/gitops/chart_render.h"
 
 #include <algorithm>

@@ -1,5 +1,3 @@
-// Merges the `valuesFrom` and `values` of a Flux HelmRelease as helm-controller does.
-
 #include "project/gitops/flux_values.h"
 
 #include <charconv>

@@ -1,7 +1,3 @@
-// Finds the Flux Kustomizations that deploy a file, and substitutes their `postBuild` variables. A
-// scope is the set of variables of one Kustomization, and a variant is an object after
-// substitution.
-
 #include "project/gitops/flux_variables.h"
 
 #include <algorithm>

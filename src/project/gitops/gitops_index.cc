@@ -1,7 +1,3 @@
-// Resolves references among a repository's Flux and Argo CD objects without a cluster. A release is
-// such an object that deploys others. "Outside" means in the repository, but not among the paths on
-// the command line.
-
 #include "project/gitops/gitops_index.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Collects the Kustomize patches that lie outside the checked paths, and finds how they may change
-// a release: a Flux or Argo CD object that deploys other objects.
-
 #include "project/gitops/outside_patches.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Iterates over the forms that Flux variables give to the objects that a HelmRelease refers to,
-// such as a ConfigMap of values that differs between dev and prod.
-
 #include "project/gitops/referenced_objects.h"
 
 #include <algorithm>

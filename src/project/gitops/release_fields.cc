@@ -1,7 +1,3 @@
-// Lists which fields of Flux and Argo CD objects Portcullis applies when it renders them
-// ("modelled"), and which do not affect what is deployed ("irrelevant"). It also translates their
-// patches and overrides into kustomizations.
-
 #include "project/gitops/release_fields.h"
 
 #include <algorithm>

@@ -1,7 +1,3 @@
-// Implements --render: runs Helm and Kustomize for each release (a Flux or Argo CD object that
-// deploys other objects). The output may hold further releases, so it works in rounds until nothing
-// changes.
-
 #include "project/gitops/release_renderer.h"
 
 #include <algorithm>

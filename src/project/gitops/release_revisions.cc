@@ -1,6 +1,3 @@
-// Finds releases (Flux or Argo CD objects that deploy other objects) that point at this git
-// repository, but at a revision that is not checked out or a path that does not exist.
-
 #include "project/gitops/release_revisions.h"
 
 #include <cstdint>

@@ -1,6 +1,3 @@
-// Estimates, without rendering, which paths of this repository a release may deploy, and how it
-// changes their manifests. A release is a Flux or Argo CD object that deploys other objects.
-
 #include "project/gitops/release_sources.h"
 
 #include <algorithm>

@@ -1,7 +1,3 @@
-// Collects the settings and Helm values of a release (a Flux or Argo CD object that deploys other
-// objects). If the release cannot be checked, the baseline of accepted findings stores their
-// digest, so that a change is reported again.
-
 #include "project/gitops/release_values.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Works out which Helm charts and directories must be rendered, and with which options, to see what
-// a release deploys. A release is an object such as a HelmRelease or an Argo CD Application.
-
 #include "project/gitops/releases.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Fills a generator's parameters into the `{{ }}` expressions of an Argo CD ApplicationSet's
-// template.
-
 #include "project/gitops/set_template.h"
 
 #include <algorithm>

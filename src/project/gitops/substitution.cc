@@ -1,6 +1,3 @@
-// Replaces `${VAR}` in one object as the `postBuild` step of a Flux Kustomization does, and lists
-// the fields whose values stay unknown.
-
 #include "project/gitops/substitution.h"
 
 #include <algorithm>

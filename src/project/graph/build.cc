@@ -1,6 +1,3 @@
-// Lists the files that one `kustomize build` would read, without running it, to decide whether the
-// build is allowed, can be cached or needs special flags.
-
 #include "project/graph/build.h"
 
 #include <algorithm>

@@ -1,7 +1,3 @@
-// Collects the patches and other changes of a kustomization as texts. The baseline of accepted
-// findings stores their digest, so that an unchecked kustomization is reported again when they
-// change.
-
 #include "project/graph/changes.h"
 
 #include <algorithm>

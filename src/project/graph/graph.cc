@@ -1,5 +1,3 @@
-// Tracks which files and directories a repository's kustomizations and Helm charts include.
-
 #include "project/graph/graph.h"
 
 #include <filesystem>

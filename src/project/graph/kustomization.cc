@@ -1,6 +1,3 @@
-// Parses a kustomization.yaml without running Kustomize, to find the files that it names and the
-// fields that its patches may change.
-
 #include "project/graph/kustomization.h"
 
 #include <algorithm>

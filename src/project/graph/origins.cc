@@ -1,6 +1,3 @@
-// Traces a field of Kustomize's output back to the manifest, patch or kustomization that set it, so
-// that a finding points at a line that the user can edit.
-
 #include "project/graph/origins.h"
 
 #include <algorithm>

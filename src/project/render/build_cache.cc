@@ -1,6 +1,3 @@
-// Runs Kustomize and Helm, and caches their output on disk under a key made from the program's
-// version, its arguments and the files that it reads.
-
 #include "project/render/build_cache.h"
 
 #include <sys/stat.h>

@@ -1,6 +1,3 @@
-// Finds the downloaded dependencies and lock files of Helm charts that do not fit an earlier git
-// revision, because the dependency has changed since.
-
 #include "project/render/changed_dependencies.h"
 
 #include <algorithm>

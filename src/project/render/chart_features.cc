@@ -1,6 +1,3 @@
-// Finds what a Helm chart depends on besides its values, such as `.Capabilities`, and edits a copy
-// of the chart for settings that `helm template` has no flag for.
-
 #include "project/render/chart_features.h"
 
 #include <algorithm>

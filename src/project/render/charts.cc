@@ -1,6 +1,3 @@
-// Gets a chart ready for `helm template`: pulls remote charts, and adds missing dependencies to a
-// copy.
-
 #include "project/render/charts.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// After Helm has failed to download a chart or schema, asks the server again to tell a permanent
-// refusal, such as HTTP 404, from an outage.
-
 #include "project/render/downloads.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Runs Kustomize in a temporary copy, with the patches and other changes ("edits") that a Flux or
-// Argo CD object adds to a directory or to Helm's output.
-
 #include "project/render/overlay.h"
 
 #include <algorithm>

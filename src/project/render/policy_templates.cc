@@ -1,6 +1,3 @@
-// Finds the templates of a Helm chart that hold a policy, binding or exception that the rendered
-// output lacks.
-
 #include "project/render/policy_templates.h"
 
 #include <algorithm>

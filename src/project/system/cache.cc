@@ -1,5 +1,3 @@
-// Stores downloaded schemas and charts, and the output of Helm and Kustomize, on disk between runs.
-
 #include "project/system/cache.h"
 
 #include <sys/stat.h>

@@ -1,5 +1,3 @@
-// Helpers for resolving paths, and for listing and reading a repository's files.
-
 #include "project/system/paths.h"
 
 #include <sys/stat.h>

@@ -1,6 +1,3 @@
-// Walks an object of a built-in kind together with its schema, and applies the validation rules
-// that the tables in this directory list for each API type, such as ContainerPort.
-
 #include "validation/builtin/rules.h"
 
 #include <vector>

@@ -1,5 +1,3 @@
-// Validates a CronJob's `spec.schedule`, with the API server's error messages.
-
 #include "validation/builtin/schedule.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Rewrites the field paths in validation errors to the spelling that the API server uses, including
-// its typos and omitted indexes.
-
 #include "validation/builtin/server_paths.h"
 
 #include <string>

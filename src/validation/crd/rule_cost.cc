@@ -1,7 +1,3 @@
-// Estimates the worst-case cost of a CEL rule in a CRD's x-kubernetes-validations, as the API
-// server does when the CRD is written. The cost follows from the rule's calls and from the sizes
-// that the schema allows.
-
 #include "validation/crd/rule_cost.h"
 
 #include <algorithm>

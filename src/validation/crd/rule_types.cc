@@ -1,6 +1,3 @@
-// Derives the CEL type of `self` from a CRD's schema, so that its x-kubernetes-validations can be
-// type-checked. It also records how large each value can be, for the estimate of a rule's cost.
-
 #include "validation/crd/rule_types.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Evaluates the CEL rules of a CRD (x-kubernetes-validations) on a custom resource, with the API
-// server's cost budget and error messages.
-
 #include "validation/custom/cel_rules.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Checks the strings in a custom resource against the `format` in its CRD's schema, such as
-// `date-time`, `hostname` or `uuid`.
-
 #include "validation/custom/formats.h"
 
 #include <algorithm>

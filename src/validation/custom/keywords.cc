@@ -1,6 +1,3 @@
-// Checks a value in a custom resource against the OpenAPI keywords of its CRD's schema, such as
-// `type`, `pattern`, `minimum` and `oneOf`, with the API server's error messages.
-
 #include "validation/custom/keywords.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Collects, encodes and reads back what `portcullis triggers list` shows: the objects for which a
-// generate or mutate-existing rule waits or has failed, and generated objects that need attention.
-
 #include "background/triggers/journal/backlog.h"
 
 #include <algorithm>

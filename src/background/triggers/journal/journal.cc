@@ -1,6 +1,3 @@
-// Reads and patches the *journal*: ten Secrets (*shards*) in which the generate and mutate-existing
-// controllers store what the next leader must know, such as who has created a Namespace.
-
 #include "background/triggers/journal/journal.h"
 
 #include <algorithm>

@@ -1,7 +1,3 @@
-// Watches the journal (the Secrets in which the controllers store their state), and writes a
-// Secret's data back when a tool such as `helm upgrade --force` has emptied it. A *shard* is one of
-// those Secrets.
-
 #include "background/triggers/journal/journal_guard.h"
 
 #include <functional>

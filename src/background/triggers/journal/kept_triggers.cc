@@ -1,6 +1,3 @@
-// Stores failed or waiting work of generate and mutate-existing rules in the journal (the Secrets
-// in which the controllers store their state), so that the next leader can resume it.
-
 #include "background/triggers/journal/kept_triggers.h"
 
 #include <algorithm>

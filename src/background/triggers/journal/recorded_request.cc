@@ -1,7 +1,3 @@
-// Encodes the admission requests that the webhook stores in Secrets (the *journal*) for the leader,
-// which runs rules for them later. It also finds out a request's *fate*: whether the API server has
-// carried it out, or something has rejected it after our webhook.
-
 #include "background/triggers/journal/recorded_request.h"
 
 #include <algorithm>

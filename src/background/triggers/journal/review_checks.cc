@@ -1,6 +1,3 @@
-// Checks whether an admission review can have come from the API server, so that a forged one cannot
-// make a generate rule create, say, a RoleBinding for the forger.
-
 #include "background/triggers/journal/review_checks.h"
 
 #include <algorithm>

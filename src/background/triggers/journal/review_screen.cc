@@ -1,7 +1,3 @@
-// Keeps forged and outdated admission reviews from starting generate or mutate-existing rules.
-// Before a review is stored for the leader, its object is read from the API server and compared
-// with it, unless the sender is authenticated.
-
 #include "background/triggers/journal/review_screen.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Loads a new leader's starting point from the journal (the Secrets in which the controllers store
-// their state), and warns if rules will miss objects that were created earlier.
-
 #include "background/triggers/journal/stored_state.h"
 
 #include <cstddef>

@@ -1,7 +1,3 @@
-// Saves two things about each trigger of a synchronized generate rule in the journal (the Secrets
-// in which the controllers store their state): its admission request, and its *marks*, which are
-// facts such as "this clone must be created again".
-
 #include "background/triggers/journal/sync_state_store.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Remembers the leader's writes to its state Secrets (*shards*) until the watch shows them, so that
-// a Secret which Helm has emptied is not restored with outdated values.
-
 #include "background/triggers/journal/unseen_writes.h"
 
 #include "kube/reflector.h"

@@ -1,6 +1,3 @@
-// Tests which value a key of a state Secret is restored to while the watch has not yet shown the
-// leader's latest writes to it.
-
 #include "background/triggers/journal/unseen_writes.h"
 
 #include <gtest/gtest.h>

@@ -1,5 +1,3 @@
-// Limits how many bytes the replicas store in the Secrets of the journal.
-
 #include "background/triggers/journal/write_pace.h"
 
 #include <algorithm>

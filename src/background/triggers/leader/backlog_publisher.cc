@@ -1,7 +1,3 @@
-// Reports waiting and failed work of generate and mutate-existing rules (the *backlog*) in three
-// places: the status conditions of policies, the metrics, and a Secret that `portcullis triggers
-// list` reads.
-
 #include "background/triggers/leader/backlog_publisher.h"
 
 #include <utility>

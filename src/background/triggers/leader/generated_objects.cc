@@ -1,7 +1,3 @@
-// Watches generated objects (*downstreams*), and has their rule run again when one is edited or
-// deleted. An object's *owner* is the rule and trigger in its labels. An owner *contests* an object
-// that it would generate, but that belongs to somebody else.
-
 #include "background/triggers/leader/generated_objects.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Times the delay before the leader deletes an object that its rule no longer generates, such as
-// the clone of a deleted Secret. If the rule generates it again in time, the object stays.
-
 #include "background/triggers/leader/grace_periods.h"
 
 #include <algorithm>

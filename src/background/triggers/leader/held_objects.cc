@@ -1,7 +1,3 @@
-// Keeps the list of *holds*: updates and deletions that wait for the user after a migration,
-// because Kyverno would not have made them. They appear in the log and in `portcullis triggers
-// list`.
-
 #include "background/triggers/leader/held_objects.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Turns one run of a generate or mutate-existing rule into Kubernetes Events and PolicyReport
-// results.
-
 #include "background/triggers/leader/outcome_reports.h"
 
 #include <algorithm>

@@ -1,7 +1,3 @@
-// While the controllers are paused, this checks that the triggers of generated objects exist, such
-// as the Namespace of a generated Secret. Only an object that was seen together with its trigger
-// (is *paired*) is later deleted with it.
-
 #include "background/triggers/leader/paused_pairing.h"
 
 #include <cstddef>

@@ -1,7 +1,3 @@
-// Reads the admission requests that the webhook has stored in Secrets (the *journal*), checks
-// whether the API server has carried each one out, and hands those that it has to the leader's
-// generate and mutate-existing rules.
-
 #include "background/triggers/leader/request_inbox.h"
 
 #include <algorithm>

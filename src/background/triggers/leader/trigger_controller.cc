@@ -1,7 +1,3 @@
-// The leader's controller for generate and mutate-existing rules. It follows the loaded policies,
-// turns watch events of *triggers* (objects that a rule matches, such as Namespaces) into queued
-// work, and saves its progress for the next leader in the *checkpoint*.
-
 #include "background/triggers/leader/trigger_controller.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Finds out which watched resources come from an aggregated API instead of a CRD. The leader must
-// know that later, to tell whether an object has vanished because its CRD was deleted.
-
 #include "background/triggers/leader/trigger_definitions.h"
 
 #include <utility>

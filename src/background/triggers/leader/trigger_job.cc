@@ -1,6 +1,3 @@
-// Runs on a worker thread: it reads one *trigger* (an object that rules match, such as a new
-// Namespace), and runs the generate and mutate-existing rules that wait for it.
-
 #include "background/triggers/leader/trigger_job.h"
 
 #include <algorithm>

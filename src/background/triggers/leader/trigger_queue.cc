@@ -1,7 +1,3 @@
-// The work queue of generate and mutate-existing rules. It starts one job per *trigger* (an object
-// that a rule matches, such as a Namespace), records the results, and retries failures. Unfinished
-// work can be *kept*: stored in Secrets (the *journal*) for the next leader.
-
 #include "background/triggers/leader/trigger_queue.h"
 
 #include <algorithm>

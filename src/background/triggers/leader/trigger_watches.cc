@@ -1,6 +1,3 @@
-// Runs an informer for each resource whose objects can trigger a generate or mutate-existing rule,
-// such as Namespaces, and reports their creations, updates and deletions to the leader.
-
 #include "background/triggers/leader/trigger_watches.h"
 
 #include <algorithm>

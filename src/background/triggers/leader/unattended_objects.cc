@@ -1,6 +1,3 @@
-// Finds the generated objects that their rule neither updates nor deletes, such as a Secret from a
-// backup whose Namespace has a new UID, and adds them to `portcullis triggers list`.
-
 #include "background/triggers/leader/unattended_objects.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Finishes the work that Kyverno has left pending at a migration. It reads Kyverno's UpdateRequest
-// objects, queues the rules that they name, and then deletes them.
-
 #include "background/triggers/leader/update_requests.h"
 
 #include <algorithm>

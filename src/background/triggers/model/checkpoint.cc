@@ -1,7 +1,3 @@
-// Converts the *checkpoint* to and from JSON. It is stored in a Secret, and tells the next leader
-// which rules and watch events are handled, and which generated objects are *paired*: seen while
-// their trigger existed, so that they may be deleted with it.
-
 #include "background/triggers/model/checkpoint.h"
 
 #include "json/json.h"

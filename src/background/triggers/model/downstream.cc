@@ -1,7 +1,3 @@
-// Inspects and builds generated objects, which Kyverno calls *downstreams*. Their labels tell which
-// rule and trigger they belong to, and their managedFields tell whether a user has edited, copied
-// or restored them. "Others" are all field managers except Portcullis and Kyverno.
-
 #include "background/triggers/model/downstream.h"
 
 #include <algorithm>

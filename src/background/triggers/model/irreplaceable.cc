@@ -1,6 +1,3 @@
-// Protects generated objects whose data cannot be generated again, such as PersistentVolumeClaims
-// and Secrets with random passwords.
-
 #include "background/triggers/model/irreplaceable.h"
 
 #include <algorithm>

@@ -1,7 +1,3 @@
-// Decides whether a rule overwrites, deletes or leaves an existing object, such as a generated
-// Secret that a user has edited, and words the reason. A change can also be *held*: left to the
-// user, because Kyverno would not have made it.
-
 #include "background/triggers/model/object_decision.h"
 
 #include <optional>

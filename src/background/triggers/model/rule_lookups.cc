@@ -1,6 +1,3 @@
-// Extracts from an evaluation's API calls which objects a generate rule has read, such as the
-// Secret that it clones, so that the leader can watch them.
-
 #include "background/triggers/model/rule_lookups.h"
 
 #include <algorithm>

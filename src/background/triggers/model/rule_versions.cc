@@ -1,6 +1,3 @@
-// Remembers which versions of a generate rule produce the same objects, so that editing only its
-// match conditions does not replace generated passwords.
-
 #include "background/triggers/model/rule_versions.h"
 
 #include <utility>

@@ -1,7 +1,3 @@
-// The time-based decisions of generate and mutate-existing rules: when a delayed deletion is due,
-// which objects may be deleted with their trigger (are *paired*), when failed work is retried, and
-// when a stored admission request is given up.
-
 #include "background/triggers/model/timed_decisions.h"
 
 #include <algorithm>

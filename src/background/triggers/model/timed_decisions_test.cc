@@ -1,6 +1,3 @@
-// Tests the timing of generate and mutate-existing rules: retries, the delay before a deletion, and
-// the stored record of which objects may be deleted with their trigger (are *paired*).
-
 #include "background/triggers/model/timed_decisions.h"
 
 #include <gtest/gtest.h>

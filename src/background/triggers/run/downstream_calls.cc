@@ -1,5 +1,3 @@
-// The API calls that update, delete and find generated objects, which Kyverno calls *downstreams*.
-
 #include "background/triggers/run/downstream_calls.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Builds the messages and suggested kubectl commands for generated objects that the controllers
-// leave alone. A *hold* is an update or deletion that waits for the user's decision.
-
 #include "background/triggers/run/object_advice.h"
 
 #include <memory>

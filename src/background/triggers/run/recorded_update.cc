@@ -1,6 +1,3 @@
-// Evaluates a generate rule for the old and the new object of an UPDATE request, to find out
-// whether that very update has made a generated object obsolete.
-
 #include "background/triggers/run/recorded_update.h"
 
 #include <string_view>

@@ -1,6 +1,3 @@
-// Asks the API server when a rule's policy was written, and whether the rule has really been
-// removed. It also deletes the objects that a removed rule has generated.
-
 #include "background/triggers/run/rule_life.h"
 
 #include <algorithm>

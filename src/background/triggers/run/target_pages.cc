@@ -1,6 +1,3 @@
-// Lists the objects that a mutate-existing rule patches (its *targets*) one page at a time, so that
-// they are never all in memory.
-
 #include "background/triggers/run/target_pages.h"
 
 #include <utility>

@@ -1,6 +1,3 @@
-// Checks whether the object of a stored admission request still exists, is gone, or was recreated
-// under the same name, before the leader runs a rule for that request.
-
 #include "background/triggers/run/trigger_presence.h"
 
 #include "background/cluster/objects.h"

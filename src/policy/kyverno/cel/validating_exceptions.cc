@@ -1,6 +1,3 @@
-// Evaluates a ValidatingPolicy that has PolicyExceptions for individual containers, so that the
-// policy still checks the Pod's other containers.
-
 #include "policy/kyverno/cel/validating_exceptions.h"
 
 #include <algorithm>

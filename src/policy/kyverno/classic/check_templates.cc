@@ -1,6 +1,3 @@
-// Validates a policy's annotation `portcullis/templates`, which lists the `context` entries whose
-// ConfigMaps hold `{{ }}` variables to be substituted.
-
 #include "policy/kyverno/classic/check_templates.h"
 
 #include <algorithm>

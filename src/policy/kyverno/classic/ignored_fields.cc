@@ -1,6 +1,3 @@
-// Warns about fields of a ClusterPolicy or Policy that have no effect, such as misspelt ones, in
-// its image extractors, nested attestors and JSON Patches.
-
 #include "policy/kyverno/classic/ignored_fields.h"
 
 #include <span>

@@ -1,6 +1,3 @@
-// Frees the memory that the finished elements of a Kyverno `foreach` have used, so that a loop over
-// a long list stays within the policy's memory budget.
-
 #include "policy/kyverno/classic/loop_memory.h"
 
 #include "base/temporary_memory.h"

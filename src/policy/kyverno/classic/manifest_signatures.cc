@@ -1,6 +1,3 @@
-// Reads the cosign signatures in the annotations of a signed Kubernetes manifest, and verifies them
-// for a `validate.manifests` rule.
-
 #include "policy/kyverno/classic/manifest_signatures.h"
 
 #include <ctime>

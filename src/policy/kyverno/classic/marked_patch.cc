@@ -1,6 +1,3 @@
-// Replaces the `{{ }}` variables in a rule's `patchesJson6902` by markers, so that the text can be
-// parsed as YAML, and puts the variables back afterwards.
-
 #include "policy/kyverno/classic/marked_patch.h"
 
 #include <charconv>

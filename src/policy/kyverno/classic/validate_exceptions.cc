@@ -1,6 +1,3 @@
-// Evaluates a Kyverno `validate` rule several times if its PolicyExceptions require that: without
-// the containers that they exempt, or without the exceptions, to see whether they were needed.
-
 #include "policy/kyverno/classic/validate_exceptions.h"
 
 #include <algorithm>

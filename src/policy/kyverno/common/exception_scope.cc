@@ -1,7 +1,3 @@
-// Reads and applies the limits of a PolicyException: the containers and namespaces in its
-// annotations, its expiry, and the terms for self-service exceptions, which tenants write in their
-// own namespaces.
-
 #include "policy/kyverno/common/exception_scope.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Keeps image verification from disrupting running workloads. It recognises requests that start no
-// image, such as a scale-down, and decides when an update may pin a tag to its digest.
-
 #include "policy/kyverno/common/image_updates.h"
 
 #include <algorithm>

@@ -1,6 +1,3 @@
-// Explains in a failure message that a PolicyException for a container did not apply because the
-// container has another image, usually after a mutation has rewritten it.
-
 #include "policy/kyverno/common/other_images.h"
 
 #include <algorithm>

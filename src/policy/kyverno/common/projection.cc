@@ -1,6 +1,3 @@
-// Compiles and evaluates a projection of a GlobalContextEntry: a CEL or JMESPath expression that
-// extracts a named part from the entry's data.
-
 #include "policy/kyverno/common/projection.h"
 
 #include <cstdint>

@@ -1,6 +1,3 @@
-// Generates the CustomResourceDefinitions for the policy kinds of kyverno.io and
-// policies.kyverno.io, with Kyverno's names, versions and defaults.
-
 #include "policy/kyverno/crds/crds.h"
 
 #include <span>

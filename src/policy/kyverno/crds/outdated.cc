@@ -1,6 +1,3 @@
-// Compares an installed Kyverno CRD with the one that Portcullis generates, and lists the policy
-// fields that the API server would prune or reject under the installed one.
-
 #include "policy/kyverno/crds/outdated.h"
 
 #include <algorithm>

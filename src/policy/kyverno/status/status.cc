@@ -1,6 +1,3 @@
-// Computes the `status` of a Kyverno policy (conditions, rule counts and autogen rules), in the
-// form that Kyverno's CRDs store and `kubectl wait` reads.
-
 #include "policy/kyverno/status/status.h"
 
 #include <algorithm>

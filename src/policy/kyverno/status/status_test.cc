@@ -1,6 +1,3 @@
-// Tests the `status` that is computed for Kyverno policies: its conditions, their transition times,
-// and the fields that each kind has.
-
 #include "policy/kyverno/status/status.h"
 
 #include <gtest/gtest.h>
