@@ -37,6 +37,7 @@ void Causes::See(const Write& write) {
   if (!write.before.is_null() && Synchronizes(write.before) != Synchronizes(object))
     switches_.emplace_back(RuleOf(object), write.time);
   const std::string name(MetadataField(object, "name"));
+  if (!write.before.is_null() && !write.after.is_null()) last_edits_[name] = write.time;
   if (write.before.is_null()) {
     Creation& creation = creations_[name];
     creation.last = write.version;
@@ -115,6 +116,14 @@ bool Causes::MayBeUnseen(const Ending& ending) const {
       AfterWorking(ending.time, ending.trigger_uid.empty() ? kGracePeriod : 0));
 }
 
+bool Causes::MayBeKeptForOtherRule(const Value& password, const Life& life) const {
+  const auto edit = last_edits_.find(PolicyOf(password));
+  const bool has_other_rule =
+      model_.FormOf("clone") != Form::kAbsent || model_.FormOf("data") == Form::kCel;
+  return deleted_triggers_.contains(TriggerUidOf(password)) && life.is_edited && has_other_rule &&
+         edit != last_edits_.end() && edit->second >= life.began;
+}
+
 std::string_view Causes::OfHeldUpdate(std::string_view rule, const Value& trigger,
                                       const Value& object, const Life& life) const {
   if (life.is_edited && (rule == "password" || model_.FormOf(rule) == Form::kOperations))
@@ -177,6 +186,8 @@ std::string_view Causes::OfUnclaimed(std::string_view rule, const Value& trigger
     return "it looks like a copy to a new leader";
   if (deleted_triggers_.contains(TriggerUidOf(object)) && model_.FormOf(rule) == Form::kOperations)
     return "its rule keeps it";
+  if (rule == "password" && MayBeKeptForOtherRule(object, life))
+    return "its rule was edited, and a manual change keeps other rules from taking it over";
   const std::vector<Ending> endings = EndingsOf(rule, object, life);
   const bool was_removed =
       !has_policy || std::ranges::count(endings, Ending::Kind::kPolicy, &Ending::kind) != 0;

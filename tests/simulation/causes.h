@@ -70,6 +70,9 @@ class Causes {
     return rule == "password" && (model_.settings().excludes_user || life.is_taken_over);
   }
   bool MayBeUnseen(const Ending& ending) const;
+  // Whether a password may stay after its trigger because its policy was edited, another rule can
+  // generate Secrets, and a user's change keeps that rule from taking the password over.
+  bool MayBeKeptForOtherRule(const Value& password, const Life& life) const;
 
   const Model& model_;
   const Excuses& excuses_;
@@ -78,6 +81,7 @@ class Causes {
   std::vector<std::pair<std::string, std::uint64_t>> switches_;  // of a rule's `synchronize`
   std::map<std::string, Span> without_rule_;                     // by the key of a budget
   std::map<std::string, Creation> creations_;                    // by the name of a policy
+  std::map<std::string, std::uint64_t> last_edits_;              // by the name of a policy
   std::map<std::string, std::uint64_t> deleted_triggers_;        // by UID
 };
 
