@@ -23,6 +23,7 @@ enum class KnownOutcome : std::uint8_t {
   kBindingAfterSplit,
   kRefusedReplacement,
   kLeftoverForTenant,
+  kUnansweredSlowCreation,
   kCount
 };
 
@@ -31,7 +32,8 @@ inline constexpr std::array<std::string_view, static_cast<std::size_t>(KnownOutc
                           "lookalike-annotation",    "mutation-runs-thrice",
                           "binding-without-request", "throttled-revocation",
                           "binding-of-deleted-heir", "binding-after-split",
-                          "refused-replacement",     "leftover-for-tenant"};
+                          "refused-replacement",     "leftover-for-tenant",
+                          "unanswered-slow-creation"};
 
 // A known outcome that becomes common is a new fault.
 inline bool IsTooFrequent(std::uint64_t seeds_with_outcome, std::uint64_t all_seeds) {
