@@ -163,6 +163,12 @@ void SyncStateStore::MarkApplied(const Owner& owner, const std::string& uid) {
   SetMarks(owner, std::move(marks));
 }
 
+void SyncStateStore::MarkUnknownToKyverno(const Owner& owner, const std::string& uid) {
+  SyncMarks marks = states_.Of(owner).marks;
+  marks.unknown_to_kyverno.insert(uid);
+  SetMarks(owner, std::move(marks));
+}
+
 void SyncStateStore::EndHold(const std::string& uid) {
   for (const auto& [owner, state] : states_.all()) {
     if (!state.marks.held_updates.contains(uid)) continue;

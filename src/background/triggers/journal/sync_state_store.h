@@ -59,6 +59,8 @@ class SyncStateStore {
   // Notes that a user has applied a manifest over the object with this UID, so that no rule updates
   // or deletes it. It does nothing if the object's update is held.
   void MarkApplied(const Owner& owner, const std::string& uid);
+  // Notes that Kyverno would have lost track of the object with this UID.
+  void MarkUnknownToKyverno(const Owner& owner, const std::string& uid);
   // Removes the hold of the object with this UID from the marks of all owners.
   void EndHold(const std::string& uid);
   // If `from` holds the update of the object with this UID, `to` does so too from now on.

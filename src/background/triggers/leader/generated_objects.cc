@@ -231,16 +231,6 @@ void GeneratedObjects::ForEach(
   }
 }
 
-void GeneratedObjects::ForEachUnpaired(
-    const std::string& rule,
-    const std::function<void(const Owner&, const Downstream&)>& visit) const {
-  for (const auto& [owner, state] : states_.OfRule(rule)) {
-    for (const Downstream& object : state.objects) {
-      if (!object.minutes_expected && !object.is_paired()) visit(owner, object);
-    }
-  }
-}
-
 std::vector<std::string> GeneratedObjects::TriggersOf(const std::string& rule) const {
   std::vector<std::string> out;
   for (const auto& [owner, state] : states_.OfRule(rule)) {

@@ -110,8 +110,6 @@ class GeneratedObjects {
   void Pair(const Owner& owner, const std::vector<Downstream>& seen);
   // Makes all objects of the owner unpaired, so that they outlive the trigger.
   void Unpair(const Owner& owner);
-  void ForEachUnpaired(const std::string& rule,
-                       const std::function<void(const Owner&, const Downstream&)>& visit) const;
   // Writes to `record` which of the rule's objects are paired, for each resource that has been
   // listed.
   void NotePairing(const std::string& rule, RuleRecord& record) const;

@@ -176,10 +176,7 @@ void TriggerController::Update() {
       // Only this leader knows that Kyverno may have lost track of an object. Store that fact,
       // because the next leader must hold the deletion too.
       generated_.ForEach(id, [this](const Owner& owner, const Downstream& object) {
-        if (!object.is_unknown_to_kyverno) return;
-        SyncMarks marks = states_.Of(owner).marks;
-        marks.unknown_to_kyverno.insert(object.uid);
-        store_->SetMarks(owner, std::move(marks));
+        if (object.is_unknown_to_kyverno) store_->MarkUnknownToKyverno(owner, object.uid);
       });
       if (record.deletes && env_.enabled.generate) generated_.WatchResourcesOf(record);
       removed_.OnUnloaded(id);

@@ -116,9 +116,7 @@ void TriggerController::NoteTarget(const TriggerRule& rule) {
   record.target_digest = rule.target_digest;
   if (!are_lost) return;
   generated_.ForEach(rule.id, [this](const Owner& owner, const Downstream& object) {
-    SyncMarks marks = states_.Of(owner).marks;
-    marks.unknown_to_kyverno.insert(object.uid);
-    store_->SetMarks(owner, std::move(marks));
+    store_->MarkUnknownToKyverno(owner, object.uid);
   });
 }
 

@@ -83,8 +83,7 @@ class TaskRunner {
     // have gone with the trigger, and later requests would have to wait for each attempt.
     const base::ErrorCode code = out.Problem().code;
     const bool may_lack_target = !task.rule->generates && code == base::ErrorCode::kInvalid;
-    if (task.quick_retries_exhausted || task.is_last_quick_attempt ||
-        (may_lack_target && presence == Presence::kGone))
+    if (!task.has_quick_retry || (may_lack_target && presence == Presence::kGone))
       out.why_discarded = WhyRetriesEnd(presence, code, NowSeconds() - task.queued_at);
     return out;
   }

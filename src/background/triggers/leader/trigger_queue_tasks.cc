@@ -26,7 +26,7 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
                 .removed_rules = parts_.removed_rules,
                 .has_grace_period = env_.grace() != 0,
                 .quick_retries_exhausted = item.failures.quick_retries_exhausted,
-                .is_last_quick_attempt = item.failures.attempts + 1 == Failures::kQuickAttempts};
+                .has_quick_retry = item.failures.HasQuickRetry()};
   ((item.causes & kUpdateRecorded) != 0 ? task.update : task.request) = item.request;
   if (!active.rule->generates) task.mutated = item.objects;
   task.queued_at = item.order / 1'000'000;

@@ -130,7 +130,8 @@ void UnattendedObjects::ListUnrestored(const TriggerRule& rule, Backlog& out) co
 
 void UnattendedObjects::ListWithoutTrigger(const TriggerRule& rule, const Keys& logged,
                                            Backlog& out) {
-  parts_.generated.ForEachUnpaired(rule.id, [&](const Owner& owner, const Downstream& known) {
+  parts_.generated.ForEach(rule.id, [&](const Owner& owner, const Downstream& known) {
+    if (known.is_paired()) return;
     const ObjectRef& object = known.ref;
     const bool is_logged = logged.contains(object.Key());
     // A new hold is listed only after a moment, and the object must not vanish from the list until

@@ -251,7 +251,8 @@ struct RuleTask {
   bool has_grace_period = false;
   // True if the first few attempts, which follow each other quickly, have all failed.
   bool quick_retries_exhausted = false;
-  bool is_last_quick_attempt = false;
+  // True if a lasting error of this run would be followed by another of those attempts.
+  bool has_quick_retry = false;
   // The resourceVersion in which the watch shows the trigger, if it does.
   std::optional<std::int64_t> watched_version = {};
   // When the request or the mutate-existing work was queued, in Unix seconds.

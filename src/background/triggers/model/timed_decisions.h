@@ -75,6 +75,8 @@ struct Failures {
   // The quick attempts did not help, so the trigger is now retried at long intervals.
   bool quick_retries_exhausted = false;
 
+  // Returns whether another quick attempt is left after the next one.
+  bool HasQuickRetry() const { return !quick_retries_exhausted && attempts + 1 < kQuickAttempts; }
   // Counts an error. Returns nullopt if the trigger gets another quick attempt, or else the delay
   // until the next slow one. `is_crowded` cuts the quick attempts short, for a rule that fails
   // often.
