@@ -178,6 +178,28 @@ void DataWaitsForAnHeirThatCannotTakeItOver() {
   Expect(c.Uids().empty());
 }
 
+// The heir's update is refused for a moment, as by a webhook that is being replaced.
+void AnHeirSurvivesABriefRefusal() {
+  TeamCluster c(1);
+  c.Apply({.name = "access", .parts = {"access"}});
+  c.Deploy("ann");
+  c.Deploy("bob");
+  const auto uid_of_binding = [&c] { return UidOf(c.server().Find("rolebindings/team-0/access")); };
+  const std::string before = uid_of_binding();
+  c.Refuse([](const match::AdmissionRequest& request) {
+    return request.operation == match::Operation::kUpdate;
+  });
+  c.Patch("deployments/team-0/ann", R"({"metadata":{"labels":{"by":"ann"}}})");
+  c.RunFor(kPromptMilliseconds);
+  c.Delete("deployments/team-0/bob");
+  c.RunFor(kPromptMilliseconds);
+  c.Refuse({});
+  c.RunFor(kResyncPeriod);
+  Expect(!before.empty() && uid_of_binding() == before);
+  c.Undeploy("ann");
+  Expect(uid_of_binding().empty());
+}
+
 // A rejected request stays in the journal for 40 seconds.
 void ARejectedRequestDelaysNoDeletion() {
   SharedData c({.reads_requester = true});
@@ -224,6 +246,7 @@ void RunShareExamples() {
   DataThatMovesToAnotherPolicySurvivesItsOwner();
   UnsharedDataGoesInTheMiddleOfASplit();
   DataWaitsForAnHeirThatCannotTakeItOver();
+  AnHeirSurvivesABriefRefusal();
   ARejectedRequestDelaysNoDeletion();
   AHangingWebhookDelaysNoOtherRule();
 }

@@ -27,7 +27,7 @@ enum class ShareAction : std::uint8_t {
   kCreate,
   kUpdate,
   kDeleteOwner,  // the workload in the labels of the claim
-  kReplace,      // creates a workload, and then deletes that owner
+  kReplace,      // creates a workload, and then deletes the one in the labels of the claim
   kVisit,        // creates a workload, and then deletes it
   kRecreate,     // deletes all workloads, and then creates one with the name of the last
   kRenamePolicy,

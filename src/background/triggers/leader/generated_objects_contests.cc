@@ -60,9 +60,11 @@ void GeneratedObjects::LearnContested(const Owner& owner, const RuleTask& task,
   if (!task.request.empty() && !outcome.matched) return;
   const bool is_gone = outcome.IsTriggerGone(task);
   const std::set<std::string> before = states_.Of(owner).contested;
+  // A brief error, even a refusal, must not end the trigger's claim to an object.
+  const bool is_retried_soon = outcome.is_repeated() || (outcome.error && task.has_quick_retry);
   Withdraw(owner, [&](const std::string& key) {
     const bool may_be_wanted = !is_gone && (!outcome.unwritten || outcome.unwritten->contains(key));
-    return may_be_wanted && (outcome.is_repeated() || contenders_.at(key).is_irreplaceable);
+    return may_be_wanted && (is_retried_soon || contenders_.at(key).is_irreplaceable);
   });
   for (const ObjectRef& object : outcome.contested) {
     const Seen* seen = Find(object);
