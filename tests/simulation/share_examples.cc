@@ -200,6 +200,22 @@ void AnHeirSurvivesABriefRefusal() {
   Expect(uid_of_binding().empty());
 }
 
+void ObjectsThatNoWatchHasShownAreForgottenWithTheirTrigger() {
+  SharedData c({});
+  c.Play({.action = ShareAction::kCreate, .data = "blue"});
+  c.StallGeneratedWatches(kGracePeriod);
+  c.Remove(c.Add(), 2 * kPromptMilliseconds);
+  Expect(c.Uids().empty());
+  c.ExpireHistory();
+  c.RunFor(4 * kResyncPeriod);
+  Names pending;
+  for (std::uint64_t left = 2 * kResyncPeriod; left != 0; left -= kPromptMilliseconds) {
+    c.RunFor(kPromptMilliseconds);
+    pending.merge(ListedNames(c, BacklogState::kPending));
+  }
+  Expect(!pending.contains("a deleted object"));
+}
+
 // A rejected request stays in the journal for 40 seconds.
 void ARejectedRequestDelaysNoDeletion() {
   SharedData c({.reads_requester = true});
@@ -247,6 +263,7 @@ void RunShareExamples() {
   UnsharedDataGoesInTheMiddleOfASplit();
   DataWaitsForAnHeirThatCannotTakeItOver();
   AnHeirSurvivesABriefRefusal();
+  ObjectsThatNoWatchHasShownAreForgottenWithTheirTrigger();
   ARejectedRequestDelaysNoDeletion();
   AHangingWebhookDelaysNoOtherRule();
 }

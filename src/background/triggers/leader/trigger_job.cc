@@ -14,6 +14,13 @@
 namespace portcullis::background {
 namespace {
 
+// Returns the outcome for a lost trigger whose objects are all gone or have other labels.
+RuleOutcome WithoutObjects(const RuleTask& task) {
+  RuleOutcome out;
+  for (const Downstream& object : task.state.objects) out.vanished.insert(object.uid);
+  return out;
+}
+
 // Runs the tasks of one job. The rules share one read of the trigger.
 class TaskRunner {
  public:
@@ -41,7 +48,7 @@ class TaskRunner {
                 LocateTrigger(writer_.client, task.state.objects[i], job_.uid));
       if (found) trigger = *found;
     }
-    if (trigger.resource == nullptr) return RuleOutcome();
+    if (trigger.resource == nullptr) return WithoutObjects(task);
     ObjectRef ref = trigger;
     if (version != nullptr) ref.resource = version;
     if (!task.request.empty()) return RunRequest(task, ref);
