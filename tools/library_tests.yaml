@@ -322,7 +322,7 @@ deploy:
   tests: [cli/crds_test, cli/version_test, extra/chart_*, extra/compatibility_chart_test]
   e2e: [chart, chart_operations, chart_values, deploy, install]
 docs:
-  tests: [cli/docs_test, cli/help_test, cli/manual_test]
+  tests: [cli/docs_test, cli/help_test, cli/manual_test, cli/named_tests_test]
 examples:
   tests: [cli/docs_test, cli/manual_test, other/demo]
 fuzz:
