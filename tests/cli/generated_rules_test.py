@@ -3,6 +3,8 @@
 import copy
 import json
 
+from policy_samples import mutating
+from registries import Registry, Webhook
 from scenario import Scenario, classic, deployment, obj, pod
 
 CEL = "policies.kyverno.io/v1"
@@ -61,6 +63,28 @@ def classic_check(**rule):
 
 def classic_mutation(**rule):
     return classic("p", mutate={"patchStrategicMerge": {"spec": {"priorityClassName": "low"}}}, **rule)
+
+
+def cel_images(**spec):
+    unchecked = dict.fromkeys(("mutateDigest", "verifyDigest", "required"), False)
+    return cel_check(
+        validations=[{"expression": "images.containers.all(i, i.contains('good'))"}],
+        attestors=[{"name": "unused", "notary": {"certs": {"value": "none"}}}],
+        validationConfigurations=unchecked,
+        **spec,
+    ) | {"kind": "ImageValidatingPolicy"}
+
+
+def classic_images(**rule):
+    """Denies an image without a digest."""
+    return classic("p", verifyImages=[{"imageReferences": ["*"], "mutateDigest": False, "required": False}], **rule)
+
+
+def with_namespaced(*policies):
+    """Returns the policies, and a namespaced copy of each."""
+    kinds = ["Policy" if one["kind"] == "ClusterPolicy" else "Namespaced" + one["kind"] for one in policies]
+    metadata = {"name": "p", "namespace": "shop"}
+    return [*policies, *(one | {"kind": kind, "metadata": metadata} for one, kind in zip(policies, kinds, strict=True))]
 
 
 def workload(kind, **metadata):
@@ -337,6 +361,100 @@ class GeneratedRules(Scenario):
         ]
         self.expect([cel_mutation()], [], unchanged)
         self.expect([classic_mutation(), cel_merge()], unchanged, [])  # as in Kyverno
+
+    def test_only_the_mutations_that_kyverno_extends_start_a_rollout(self):
+        def merging(value="'low'", **spec):
+            return mutating(
+                "p", f"Object{{spec: Object.spec{{hostname: {value}}}}}", **{"matchConstraints": PODS} | spec
+            )
+
+        def through(expression):
+            return merging("variables.v", variables=[{"name": "v", "expression": expression}])
+
+        debugging = {"resourceRules": [PODS["resourceRules"][0] | {"resources": ["pods", "pods/ephemeralcontainers"]}]}
+        made = [workload(kind) for kind in ("Deployment", "StatefulSet", "DaemonSet", "CronJob")]
+        new = [request(one, *edits) for one in made for edits in ([], ["image"])]
+        unchanged = [request(one, edit) for one in made for edit in ("label", "other")]
+        extended_by_us = with_namespaced(
+            cel_mutation(),
+            mutating("p", "Object{metadata: Object.metadata{annotations: {'a': 'b'}}}", matchConstraints=PODS),
+            merging("object.?spec.containers[0].name.orValue('')"),
+            through("object.spec.containers[0].name"),
+            through("object.metadata.?labels.app.orValue('')"),
+            merging(matchConstraints=debugging),
+        )
+        self.expect(extended_by_us, new, unchanged)
+        self.expect(with_namespaced(merging(), classic_mutation()), new + unchanged, [])
+
+    def test_only_the_mutations_that_kyverno_extends_write_what_is_wrong_in_a_template(self):
+        made = [request(workload(kind)) for kind in ("Deployment", "StatefulSet", "DaemonSet", "Job", "CronJob")]
+        for field, value in (
+            ("hostname", "object.spec.?hostname.orValue('') + 'a'"),
+            ("hostname", "object.metadata.name"),
+            ("hostname", "has(object.metadata.ownerReferences) ? 'owned' : 'bare'"),
+            ("activeDeadlineSeconds", "60"),
+            ("restartPolicy", "'Never'"),
+        ):
+            patch = f"[JSONPatch{{op: 'add', path: '/spec/{field}', value: {value}}}]"
+            self.expect(with_namespaced(mutating("p", patch)), [request(pod())], made)
+            self.expect(with_namespaced(mutating("p", f"Object{{spec: Object.spec{{{field}: {value}}}}}")), made, [])
+        deadline = classic("p", mutate={"patchStrategicMerge": {"spec": {"activeDeadlineSeconds": 60}}})
+        self.expect(with_namespaced(deadline), made, [])
+
+    def test_a_wildcard_in_the_resource_rule_turns_autogen_off(self):
+        for field in ("apiVersions", "apiGroups"):
+            rules = {"resourceRules": [PODS["resourceRules"][0] | {field: ["*"]}]}
+            self.expect(
+                with_namespaced(*(make(matchConstraints=rules) for make in (cel_check, cel_images, cel_mutation))),
+                [request(pod(image="bad"))],
+                [request(workload("Deployment"))],
+            )
+
+    def test_every_kind_of_policy_lets_a_workload_wind_down(self):
+        checks = [cel_check(), cel_images(), classic_check(), classic_images()]
+        held = [workload(kind, finalizers=["a/b"]) for kind in ("Deployment", "StatefulSet", "Job", "CronJob")]
+        self.expect(
+            with_namespaced(*checks, cel_mutation(), cel_merge(), classic_mutation()),
+            [request(one) for one in held],
+            [request(one, "finalizer") for one in held]
+            + [request(one, "down") for one in held[:3]]
+            + [request(workload("ReplicaSet", ownerReferences=[OWNER]), user=ACCOUNT + "deployment-controller")],
+        )
+
+    def test_no_kind_of_check_believes_an_owner_if_the_pods_may_be_exempt(self):
+        owned = workload("ReplicaSet", ownerReferences=[OWNER])
+        forged = [request(owned), request(owned, "image")]
+        genuine = [request(owned, user=ACCOUNT + "deployment-controller")]
+        exclude = {"any": [{"subjects": [{"kind": "Group", "name": "system:serviceaccounts:kube-system"}]}]}
+        policies = [classic_check(exclude=exclude), classic_images(exclude=exclude)]
+        for expression in (
+            NOT_THE_CONTROLLER[0]["expression"],
+            "object.kind != 'Pod'",
+            "request.kind.kind != 'Pod'",
+            "has(object.metadata.ownerReferences)",
+            "!object.metadata.ownerReferences.exists(o, o.kind == 'ReplicaSet')",
+        ):
+            conditions = [{"name": "c", "expression": expression}]
+            policies += [cel_check(matchConditions=conditions), cel_images(matchConditions=conditions)]
+        self.expect(with_namespaced(*policies), forged, genuine)
+
+    def test_an_owner_is_not_believed_if_the_server_may_exempt_the_pods(self):
+        owned = workload("ReplicaSet", ownerReferences=[OWNER])
+        registry = Registry(self.root)
+        for policy in with_namespaced(cel_check(), cel_images(), classic_check(), classic_images()):
+            for flag, answer in (
+                ("--exclude-usernames=nobody", "^allowed"),
+                (f"--exclude-usernames={ACCOUNT}replicaset-*", "^denied"),
+                ("--exclude-groups=system:serviceaccounts:kube-system", "^denied"),
+            ):
+                with self.subTest(policy=policy, flag=flag), Webhook(registry, [policy], flag) as server:
+                    self.assertRegex(server.ask(owned), answer)
+        self.write("request.json", json.dumps(request(owned)))
+        conditions = json.dumps([{"name": "c", "expression": "request.userInfo.username != 'nobody'"}])
+        for data, status in (({}, 0), ({"matchConditions": conditions}, 1)):
+            configuration = obj("v1", "ConfigMap", "kyverno", metadata={"namespace": "kyverno"}, data=data)
+            self.write("policy.yaml", classic_check(), configuration)
+            self.cli("review policy.yaml --allow-empty --request request.json --endpoint /validate/fail", status)
 
     def test_an_older_pod_can_lose_its_finalizer(self):
         old = pod(image="bad") | {

@@ -1,6 +1,8 @@
 """Every input is accounted for, however it is packaged. Needs helm and kubectl."""
 
 import json
+import os
+from unittest import mock
 
 from scenario import PINNED, ROUNDS, Scenario, classic, deployment, dump, native, obj, pod, validating
 
@@ -154,6 +156,28 @@ class Accounting(Scenario):
             self.cli(command, 1)
             self.write(f"out.{form}", self.read(f"out.{form}"), pod())
             self.cli(command, 2, "contains a manifest")
+
+    def test_rendering_runs_no_program_of_the_repository(self):
+        marker, plugin = self.root / "ran", "r/plugins/example.com/v1/stamp/Stamp"
+        self.write(plugin, f"#!/bin/sh\ntouch {marker}\ncat\n")
+        program = self.root / plugin
+        program.chmod(0o755)
+        self.enterContext(mock.patch.dict(os.environ, KUSTOMIZE_PLUGIN_HOME=str(self.root / "r/plugins")))
+        self.write("policy.yaml", PINNED)
+        function = {"annotations": {"config.kubernetes.io/function": f"exec: {{path: {program}}}"}}
+        for name, metadata in (("plugin", {}), ("function", function)):
+            self.write(f"r/{name}/pod.yaml", BAD)
+            self.write(f"r/{name}/stamp.yaml", obj("example.com/v1", "Stamp", "stamp", metadata=metadata))
+            self.write(f"r/{name}/kustomization.yaml", {"resources": ["pod.yaml"], "transformers": ["stamp.yaml"]})
+            self.cli(f"apply policy.yaml -r r/{name} --render", 2, "kubectl")
+        self.chart("r/chart", BAD)
+        flag = f"--post-renderer={program}"
+        source = {"repoURL": "https://git.example/r.git", "path": "r/chart", "helm": {"releaseName": flag}}
+        self.write("r/app.yaml", obj("argoproj.io/v1alpha1", "Application", "web", spec={"source": source}))
+        self.cli("apply policy.yaml -r r/app.yaml -r r/chart --render", 1, "Pod/")
+        self.assertFalse(marker.exists())
+        self.cli("apply policy.yaml -r r/plugin --render --kustomize-flag=--enable-alpha-plugins", 1)
+        self.assertTrue(marker.exists())
 
     def test_kustomize_scalars_and_plugins(self):
         self.write(

@@ -520,6 +520,16 @@ class Calls(Scenario):
             self.assertRegex(server.ask(pod(), seconds=2), "^no verdict.*wait behind others")
             self.service.released.set()
 
+    def test_too_many_calls_choose_no_default(self):
+        call = {"service": {"url": self.service.url + "/{{ element }}"}, "default": {"ok": True}}
+        refused = {"all": [{"key": "{{ answer.ok }}", "operator": "Equals", "value": False}]}
+        loop = {"list": "request.object.spec.containers[0].args", "context": [{"name": "answer", "apiCall": call}]}
+        policy = classic("calls", validate={"foreach": [loop | {"deny": {"conditions": refused}}]})
+        server = self.enterContext(Webhook(registry, [policy], "--allow-http=127.0.0.1"))
+        for calls, answer in ((500, "^allowed"), (501, "^(denied|no verdict).*too many")):
+            container = {"name": "app", "image": "app", "args": [str(number) for number in range(calls)]}
+            self.assertRegex(server.ask(pod(containers=[container])), answer)
+
     def test_a_post_is_sent_once_with_final_data(self):
         context = [
             {

@@ -101,3 +101,12 @@ def test_a_mutation_beside_debugging_starts_no_rollout(site, ns):
     )
     site.kubectl("rollout", "restart", "deployment/old", f"--namespace={ns}")
     check("a restart does", site.get(workload)["spec"]["template"]["spec"].get("hostname") == "set", site.get(workload))
+
+
+def test_a_patch_of_existing_pods_changes_stored_templates(site, ns):
+    workload = deployment("old", ns)
+    site.put(workload, *grant("workloads", "apps", "*", "update patch"), *grant("jobs", "batch", "*", "update patch"))
+    start(site)
+    patch = "[JSONPatch{op: 'add', path: '/spec/hostname', value: 'set'}]"
+    site.enact(mutating("p", patch, match=pods_of(ns), evaluation={"mutateExisting": {"enabled": True}}))
+    becomes("the template changes", lambda: site.get(workload)["spec"]["template"]["spec"].get("hostname"), "set")
