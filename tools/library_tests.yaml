@@ -114,7 +114,7 @@ src/policy/native:
 src/policy/kyverno:
   tests: [unit/pc_autogen_test, recorded/kyverno-admission, recorded/kyverno-chainsaw, recorded/kyverno-golden, cli/container_exceptions_test,
           cli/context_test, cli/exception*, cli/generated_rules_test, cli/kyverno_1_20_test, cli/kyverno_apply_test, cli/kyverno_parity_test,
-          cli/misleading_policies_test, cli/namespace_scope_test, cli/pod_metadata_test, cli/reinvocation_test]
+          cli/misleading_policies_test, cli/namespace_scope_test, cli/pod_metadata_test, cli/reinvocation_test, cli/trust_boundaries_test]
   slow: [recorded/public/kyverno-golden/*, cli/every_command_test]
   e2e: [differential, exceptions, kyverno]
 src/policy/kyverno/classic:
@@ -322,7 +322,7 @@ deploy:
   tests: [cli/crds_test, cli/version_test, extra/chart_*, extra/compatibility_chart_test]
   e2e: [chart, chart_operations, chart_values, deploy, install]
 docs:
-  tests: [cli/docs_test, cli/help_test, cli/manual_test]
+  tests: [cli/docs_test, cli/help_test, cli/manual_test, cli/named_tests_test]
 examples:
   tests: [cli/docs_test, cli/manual_test, other/demo]
 fuzz:
