@@ -13,7 +13,10 @@ from controllers.cases import (
     kyverno_takeover,
     labels,
     ownership,
+    promises,
     recorded_requests,
 )
 
-common.run_tests(api_versions, generate_rules, labels, ownership, recorded_requests, journal_failures, kyverno_takeover)
+common.run_tests(
+    api_versions, generate_rules, labels, ownership, promises, recorded_requests, journal_failures, kyverno_takeover
+)
