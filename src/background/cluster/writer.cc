@@ -34,6 +34,11 @@ base::Result<Value> Store(const Writer& writer, const Change& change, const Writ
                           base::Arena& arena) {
   const ObjectRef& ref = change.object;
   PC_TRY(CheckWrite(writer, ref));
+  // Kubernetes enforces a ResourceQuota's status, so a tenant could raise its own quota.
+  if (!writer.tenant.empty() && options.subresource == "status" &&
+      ref.resource->name() == "resourcequotas")
+    return base::Error(base::ErrorCode::kForbidden,
+                       "a namespaced policy cannot write the status of " + ref.Describe());
   if (writer.plan) {
     if (!options.is_dry_run) writer.plan(change);
     return options.is_dry_run && writer.admit ? writer.admit(change, arena) : change.after;
