@@ -41,7 +41,12 @@ pc_join(hold_examples known_outcome_examples.cc large_request_examples.cc record
 target_link_libraries(hold_examples PRIVATE simulation pc_warnings pc_test_warnings)
 add_test(NAME hold_examples COMMAND hold_examples WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 
-pc_test_code(hold_examples)
+add_executable(promise_examples)
+pc_join(promise_examples promise_examples.cc promise_hold_examples.cc)
+target_link_libraries(promise_examples PRIVATE simulation pc_warnings pc_test_warnings)
+add_test(NAME promise_examples COMMAND promise_examples)
+
+pc_test_code(hold_examples promise_examples)
 if(build_type STREQUAL "RELEASE")
   # Unlike other tests, the seeds take longer to run than to compile.
   foreach(target simulation controller_simulator)

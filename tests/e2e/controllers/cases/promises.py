@@ -1,8 +1,7 @@
-"""The promises of safety.md that the simulation cannot try, because they are about cleanup, resource filters or admission."""
+"""The promises of safety.md and holds.md that the simulation cannot try, because they are about cleanup, resource filters or admission."""
 
 import json
 
-from framework.installation import eventually
 from framework.objects import CEL, mutating, rules, thing
 from stage import check, require
 
@@ -16,6 +15,7 @@ from controllers.cases.common import (
     rule_policy,
     settle,
     start,
+    stop,
     stored,
 )
 
@@ -137,9 +137,29 @@ def test_an_exempt_object_triggers_no_kind_of_policy(site, ns):
         for name in ("exempt", "plain"):
             send(account(name, ns))
         wanted |= {policy["metadata"]["name"] + "-plain" for policy in policies[operation]}
-        check(f"{operation} of another object triggers each", eventually(lambda: wanted <= marks()), wanted - marks())
+        becomes(f"{operation} of the other object triggers each policy", marks, wanted)
         settle(replica)
     check("the exempt one has triggered none", marks() == wanted, marks() - wanted)
+
+
+def test_the_objects_of_a_filtered_trigger_outlive_it(site, ns):
+    def contents(trigger):
+        return [data_of(site, f"{name}-{trigger}", ns) for name in ("classic", "own", "cel")]
+
+    replica = start(site, "--kyverno-compat")
+    site.enact(
+        generates("classic", ns, V1), in_namespace(generates("own", ns, V1), ns), generating("cel", ns, "{'v': '1'}")
+    )
+    site.put(*(triggers := [account("exempt", ns), account("plain", ns)]))
+    becomes("all generate", lambda: contents("exempt") + contents("plain"), [V1] * 6)
+    settle(replica)
+    stop(replica)
+    replica = start(site, "--kyverno-compat", "--resource-filters=[ServiceAccount,*,exempt]")
+    for trigger in triggers:
+        site.remove(trigger)
+    becomes("the objects of the other trigger go", lambda: contents("plain"), [None] * 3)
+    settle(replica, timers=2.5)
+    check("these stay", contents("exempt") == [V1] * 3, contents("exempt"))
 
 
 def test_a_tenants_cel_policy_spares_generated_objects_and_quotas(site, ns):
