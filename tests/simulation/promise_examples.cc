@@ -129,6 +129,23 @@ void ARuleLeavesCopiesAlone(PromiseCluster& c) {
   for (const std::string& key : copies) Expect(c.Has(key) && !c.IsTouched(key));
 }
 
+void AMutatedCopyStaysACopy(PromiseCluster& c) {
+  c.Apply({});
+  c.AddTrigger("a");
+  base::Arena& arena = c.server().arena();
+  c.Restore(background::WithMetadata(c.server().Find(kMadeA), "name", Value::String("copy"), arena),
+            /*keeps_managed_fields=*/false, kBackupUser);
+  c.Add(R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy","metadata":{"name":"mark"},
+      "spec":{"rules":[{"name":"r","match":{"any":[{"resources":{"kinds":["Job"]}}]},
+      "mutate":{"targets":[{"apiVersion":"v1","kind":"ConfigMap","namespace":"shop","name":"copy"}],
+      "patchStrategicMerge":{"metadata":{"labels":{"marked":"yes"}}}}}]}})");
+  c.Add(R"({"kind":"Job","metadata":{"namespace":"shop","name":"job"}})");
+  Expect(c.IsTouched("configmaps/shop/copy"));
+  c.RemoveTrigger("a");
+  c.Rest();
+  Expect(!c.Has(kMadeA) && c.Has("configmaps/shop/copy"));
+}
+
 // Returns the lines that the replicas log while `play` runs.
 template <typename Play>
 std::vector<std::string> LogOf(const PolicyKind& kind, Play play) {
@@ -493,7 +510,8 @@ int RunPromises() {
           AFailedEvaluationDeletesNothing, IrreplaceableObjectsGoOnlyWithTheirTrigger,
           OnlyTheAnnotationReplacesAPasswordOfACreation})
       TryPromise(example, generating, settings);
-    TryPromise(AClonedClaimOutlivesItsSource, deleting, settings);
+    for (const auto example : {AClonedClaimOutlivesItsSource, AMutatedCopyStaysACopy})
+      TryPromise(example, deleting, settings);
     for (const auto example :
          {ARuleLeavesTheSourcesOfAListAlone, ACloneThatBecomesTheSourceOutlivesItsTrigger})
       TryPromise(

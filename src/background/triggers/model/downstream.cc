@@ -108,9 +108,9 @@ std::uint64_t LayoutOfPart(const Value& object, ObjectPart part) {
   return out;
 }
 
-// Returns true if this entry of managedFields comes from restoring a backup. The sign of that is
-// that its manager has written the rule's labels too.
-bool IsOfRestore(const Value& entry) {
+// Returns true if the manager of this entry of managedFields has written a label of the rule. If
+// that manager is not a controller, it has restored or copied the object.
+bool OwnsLinkLabel(const Value& entry) {
   const Value labels = MapAt(FieldAt(entry, {"fieldsV1", "f:metadata"}), "f:labels");
   return std::ranges::any_of(labels.as_map(), [](const doc::MapEntry& label) {
     return label.key.as_string().find(kGeneratePrefix) != std::string_view::npos;
@@ -120,7 +120,7 @@ bool IsOfRestore(const Value& entry) {
 // Returns true if this entry of managedFields comes from an edit, as opposed to the restore of a
 // backup that has created the object.
 bool IsOfEdit(const Value& entry, const Value& object) {
-  return !IsOfRestore(entry) || SecondsOf(entry.StringAt("time")) > CreationOf(object).seconds;
+  return !OwnsLinkLabel(entry) || SecondsOf(entry.StringAt("time")) > CreationOf(object).seconds;
 }
 
 // Returns true if another field manager has written fields of this part, other than by restoring
@@ -136,7 +136,7 @@ bool IsValueEdited(const Value& object, std::string_view field, std::string_view
   return std::ranges::any_of(
       EntriesOfOthers(object, ObjectPart::kMetadata), [&](const Value& entry) {
         const Value owned = MapAt(MapAt(entry, "fieldsV1"), "f:metadata");
-        return !IsOfRestore(entry) &&
+        return !OwnsLinkLabel(entry) &&
                MapAt(owned, "f:" + std::string(field)).Find("f:" + std::string(key)) != nullptr;
       });
 }
@@ -259,7 +259,13 @@ bool MayBeOriginal(const Value& object) {
 }
 
 bool CountsAsOriginal(const ApiResource& resource, const Value& object) {
-  return IsRbac(resource) ? MayBeOriginal(object) : IsOriginal(object);
+  // A mutate-existing rule can give a copy a new entry of ours, but not one with the rule's labels.
+  const auto is_of_generation = [](const Value& entry) {
+    return IsControllersManager(entry.StringAt("manager")) && OwnsLinkLabel(entry);
+  };
+  const auto entries = doc::Items(MapAt(object, "metadata"), "managedFields");
+  return std::ranges::any_of(entries, is_of_generation) &&
+         (IsRbac(resource) ? MayBeOriginal(object) : IsOriginal(object));
 }
 
 bool HasController(const Value& object) {
