@@ -146,6 +146,16 @@ void AMutatedCopyStaysACopy(PromiseCluster& c) {
   Expect(!c.Has(kMadeA) && c.Has("configmaps/shop/copy"));
 }
 
+void ARuleSeesWhichObjectWasRequested(PromiseCluster& c) {
+  c.AddConfigMap("shop", "target", "own");
+  c.Apply({.name = {"{{request.name}}-{{request.resource.resource}}-{{request.kind.group}}",
+                    "request.name + '-' + request.resource.resource + '-' + request.kind.group"}});
+  c.AddTrigger("a");
+  const Value target = c.server().Find("configmaps/shop/target");
+  Expect(c.kind().generates ? c.Has("configmaps/shop/a-deployments-apps")
+                            : LabelsOf(target).StringAt("a-deployments-apps") == "yes");
+}
+
 // Returns the lines that the replicas log while `play` runs.
 template <typename Play>
 std::vector<std::string> LogOf(const PolicyKind& kind, Play play) {
@@ -522,7 +532,7 @@ int RunPromises() {
     TryPromise(example, generating, {});
   for (const auto example :
        {DryRunsAndRejectedRequestsTriggerNothing, WorkOutlastsAPauseAFailureAndACrash,
-        ARecreatedTriggerDropsTheOldCreationAndUpdates})
+        ARecreatedTriggerDropsTheOldCreationAndUpdates, ARuleSeesWhichObjectWasRequested})
     TryPromise(example, any, {});
   // A namespaced policy is deleted with its namespace.
   TryPromise(ARecreatedNamespaceDropsAllOldRequests, cluster_wide, {});

@@ -347,6 +347,19 @@ Value Context::MakeRequest() {
   const bool has_operation = request_.reconciling == nullptr || !request.sub_resource.empty() ||
                              request.operation != match::Operation::kConnect;
   add("operation", TextOf(has_operation ? match::OperationName(request.operation) : ""));
+  // The controllers leave the user out if a rule does not read it. The rule still gets the members
+  // that say which object the request was about.
+  if (HasUser(request) || (request_.reconciling != nullptr && has_operation)) {
+    add("kind", KindOf(request.kind, into));
+    add("resource", ResourceOf(request.resource, into));
+    add_text("subResource", request.sub_resource);
+    if (!request.request_kind.kind.empty()) add("requestKind", KindOf(request.request_kind, into));
+    if (!request.request_resource.resource.empty())
+      add("requestResource", ResourceOf(request.request_resource, into));
+    add_text("requestSubResource", request.request_sub_resource);
+    add_text("name", request.name);
+    add("dryRun", Value::Bool(request.dry_run));
+  }
   if (!HasUser(request)) {
     // What Kyverno knows of an object that nobody submits.
     add("namespace", TextOf(request.ns));
@@ -355,15 +368,6 @@ Value Context::MakeRequest() {
     return doc::MakeMap(into, {entries, size});
   }
   add_text("uid", request.uid);
-  add("kind", KindOf(request.kind, into));
-  add("resource", ResourceOf(request.resource, into));
-  add_text("subResource", request.sub_resource);
-  if (!request.request_kind.kind.empty()) add("requestKind", KindOf(request.request_kind, into));
-  if (!request.request_resource.resource.empty()) {
-    add("requestResource", ResourceOf(request.request_resource, into));
-  }
-  add_text("requestSubResource", request.request_sub_resource);
-  add_text("name", request.name);
   add_text("namespace", request.ns);
   add("userInfo", request.user_info);
   const Requester& user = requester();
@@ -371,7 +375,6 @@ Value Context::MakeRequest() {
   if (!user.cluster_roles.empty()) add("clusterRoles", ListOf(user.cluster_roles, into));
   add("object", request.object);
   add("oldObject", request.old_object);
-  add("dryRun", Value::Bool(request.dry_run));
   if (request.dry_run) add("synchronize", Value::Bool(true));
   if (!request.options.is_null()) add("options", request.options);
   return doc::MakeMap(into, {entries, size});
