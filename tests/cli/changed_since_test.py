@@ -1,5 +1,6 @@
 """--changed-since reports every finding that a branch has added (docs/internals/shortcuts.md)."""
 
+import itertools
 import json
 import os
 import shlex
@@ -355,6 +356,65 @@ class Branch(Scenario):
         (self.directory / "bin/git").chmod(0o755)
         with mock.patch.dict(os.environ, PATH=f"{self.directory}/bin:{os.environ['PATH']}"):
             self.cli(f"apply {self.options} --changed-since main", 2, "ownership", absent="unknown git revision")
+
+
+class FluxRefusals(Scenario):
+    """Two clusters deploy `apps`, and the branch changes only the variables of one of them."""
+
+    # An edit has the text in the deployed object, the variables on main, and those on the branch.
+    EDITS = (
+        ("plain", {"V": "a"}, {"V": "a", "cluster-name": "a"}),
+        ("plain", {}, {"1st": "a"}),
+        ("${V}", {"V": "a"}, {"V": "a", "cluster-name": "a"}),
+        ("${V}", {"V": "a"}, {"V": "*/5 * * * *"}),
+        ("${V}", {"V": '"@daily"'}, {"V": "@daily"}),
+        ("${V:=@daily}", {"V": '"@daily"'}, {"V": ""}),
+        ("${user.name}", {}, {"V": "a"}),
+    )
+
+    def define(self, cluster, source, variables):
+        post_build = {"substituteFrom": [{"kind": source, "name": cluster}]}
+        if source == "inline":
+            post_build = {"substitute": variables}
+        elif source == "Secret":
+            secret = obj("v1", "Secret", cluster, stringData=variables)
+            self.write(f"{cluster}/variables.yaml", in_namespace("default", secret))
+        else:
+            self.write(f"{cluster}/variables.yaml", settings(cluster, **variables))
+        self.write(f"{cluster}/release.yaml", release(cluster, "./apps", postBuild=post_build))
+
+    def refusals(self, flags):
+        report = json.loads(self.cli(f"apply policy.yaml -r apps,east,west {flags} -o json", None))
+        return {json.dumps(one) for one in report["diagnostics"] if "Flux cannot build" in one["message"]}
+
+    def test_drawn_branches(self):
+        self.write("policy.yaml", PINNED)
+        self.write("apps/old.yaml", pod("old", "app:latest"))
+        self.git("init -q")
+        cases = itertools.product(("ConfigMap", "Secret", "inline"), ("east", "west"), self.EDITS)
+        for source, changed, (text, old, new) in list(cases) * max(ROUNDS // 3, 1):
+            self.write("apps/settings.yaml", obj("example.com/v1", "Settings", "s", spec={"text": text}))
+            for cluster in "east", "west":
+                self.define(cluster, source, old)
+            self.git("add -A")
+            self.git("commit -q --allow-empty -m start")
+            flags = self.random.choice(("", "", "--check-pods", "--render"))
+            before = self.refusals(flags)
+            self.define(changed, source, new)
+            added = self.refusals(flags) - before
+            with self.subTest(source=source, changed=changed, text=text, new=new, flags=flags):
+                self.assertNotEqual(added, set())
+                self.assertEqual(added - self.refusals(flags + " --changed-since HEAD"), set())
+
+    def test_other_manifests_are_still_skipped(self):
+        self.write("policy.yaml", PINNED)
+        self.write("apps/old.yaml", pod("old", "app:latest"))
+        self.define("east", "ConfigMap", {"V": "a"})
+        for command in "init -q", "add -A", "commit -q -m start":
+            self.git(command)
+        self.define("east", "ConfigMap", {"cluster-name": "a"})
+        command = "apply policy.yaml -r apps,east --changed-since HEAD --allow-empty"
+        self.cli(command, 0, '"cluster-name" is not a valid variable name', "fail: 0")
 
 
 class Reason(Scenario):

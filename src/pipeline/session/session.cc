@@ -361,9 +361,11 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
     }
     if (IsUnderTest(document, options_)) values_.Meet(document.name());
     const bool is_server_side = IsServerSide(options_, document, inputs_.reader());
-    bool is_first_visit = true;
+    // A refusal may come from the variables of any release, so a document that has one is never
+    // skipped.
+    base::ErrorList flux_refusals = inputs_.reader().FluxRefusalsOf(document, *variable_memory);
     for (project::Substituted& variant : variants) {
-      if (narrowing_ && IsUnderTest(document, options_) &&
+      if (narrowing_ && flux_refusals.empty() && IsUnderTest(document, options_) &&
           narrowing_->Skips(document, variant.scope)) {
         // An unchanged release still decides how the changed files deploy.
         input::Document release = document;
@@ -373,9 +375,7 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
         continue;
       }
       std::unique_ptr<Visit> visit = run.Spare();
-      visit->flux_refusals = std::exchange(is_first_visit, false)
-                                 ? inputs_.reader().FluxRefusalsOf(document, *variable_memory)
-                                 : base::ErrorList();
+      visit->flux_refusals = std::exchange(flux_refusals, {});
       visit->document = document;
       visit->is_server_side = is_server_side;
       visit->unsubstituted = std::exchange(visit->document.root, variant.object);
