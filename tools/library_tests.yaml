@@ -114,7 +114,7 @@ src/policy/native:
 src/policy/kyverno:
   tests: [unit/pc_autogen_test, recorded/kyverno-admission, recorded/kyverno-chainsaw, recorded/kyverno-golden, cli/container_exceptions_test,
           cli/context_test, cli/exception*, cli/generated_rules_test, cli/kyverno_1_20_test, cli/kyverno_apply_test, cli/kyverno_parity_test,
-          cli/misleading_policies_test, cli/namespace_scope_test, cli/pod_metadata_test, cli/reinvocation_test]
+          cli/misleading_policies_test, cli/namespace_scope_test, cli/pasted_placeholder_test, cli/pod_metadata_test, cli/reinvocation_test]
   slow: [recorded/public/kyverno-golden/*, cli/every_command_test]
   e2e: [differential, exceptions, kyverno]
 src/policy/kyverno/classic:

@@ -175,6 +175,17 @@ class AuthorNotes {
     if (rule.validate) ImagesOfDeletions(rule, path);
   }
 
+  // Warns of the variables that do not compile in the conditions of an exception or a cleanup
+  // policy. Unlike a rule, such a document loads, and `any` may never reach the broken condition.
+  void BrokenConditions(const Value& spec) {
+    const variables::Template whole = variables::Template::Compile(spec, {}, arena_);
+    for (const variables::Hole& hole : whole.holes()) {
+      if (hole.error.empty() || !hole.path.starts_with("/conditions/")) continue;
+      Say(Child("spec", FieldPath(spec, hole.path)), "invalid JMESPath expression: " + hole.error,
+          {});
+    }
+  }
+
  private:
   void Say(std::string path, std::string text, std::string hint, bool is_sure = false) {
     LoadReport::Note note;
@@ -388,7 +399,10 @@ void AddAuthorNotes(const SourceDocument& document, base::Arena& arena,
   AuthorNotes author(document.types == nullptr ? schema::TypeTable::Builtin() : *document.types,
                      arena, notes, doc::LookupKeys(document.value, {"metadata", "uid"}) != nullptr);
   const std::vector<model::Rule> rules = model::DecodePolicy(*spec).rules;
-  if (rules.empty()) author.Part(*spec, "spec");
+  if (rules.empty()) {
+    author.Part(*spec, "spec");
+    author.BrokenConditions(*spec);
+  }
   for (std::size_t i = 0; i < rules.size(); ++i) author.Rule(rules[i], Index("spec.rules", i));
 }
 
