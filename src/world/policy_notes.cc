@@ -102,6 +102,21 @@ void NoteIdleMutations(const input::Document& policy, const std::string& title,
   }
 }
 
+// A MutatingPolicy with targets never changes its trigger, and changes the targets only with
+// `mutateExisting`.
+void NoteIdleTargets(const input::Document& policy, const std::string& title,
+                     std::vector<base::Error>& out) {
+  const Value spec = doc::MapAt(policy.root, "spec");
+  const Value targets = doc::MapAt(spec, "targetMatchConstraints");
+  if ((targets.StringAt("expression").empty() && doc::Items(targets, "resourceRules").empty()) ||
+      doc::BoolAt(spec, {"evaluation", "mutateExisting", "enabled"}))
+    return;
+  base::Error& note = out.emplace_back(base::ErrorCode::kInvalid,
+                                       title + " changes nothing: mutateExisting is not enabled",
+                                       "spec.targetMatchConstraints");
+  note.hint = "to mutate the targets, set spec.evaluation.mutateExisting.enabled to true";
+}
+
 // The subresources that a policy is about, if it is about nothing else: "pods/resize,
 // pods/binding".
 std::string SubresourcesOf(const Value& policy) {
@@ -236,7 +251,10 @@ std::vector<base::Error> PolicyNotes(const input::Document& policy) {
                      "spec." + std::string(kind->work));
   }
   if (kind->family != policy::Family::kKyvernoCel) return out;
-  if (kind->verb == policy::Verb::kMutate) NoteIdleMutations(policy, title, out);
+  if (kind->verb == policy::Verb::kMutate) {
+    NoteIdleMutations(policy, title, out);
+    NoteIdleTargets(policy, title, out);
+  }
   if (IsOff(policy.root, "admission")) {
     const bool never = IsOff(policy.root, "background") || kind->verb == policy::Verb::kGenerate;
     out.emplace_back(base::ErrorCode::kInvalid,

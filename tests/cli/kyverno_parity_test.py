@@ -31,9 +31,9 @@ def on_pods(operation="CREATE", version="v1"):
     return {"matchConstraints": {"resourceRules": [rule]}, "mutations": MUTATIONS}
 
 
-def target_suite(operation):
+def target_suite(operation, **evaluation):
     selection = {"expression": "resource.get('v1', 'configmaps', object.metadata.namespace, 'a')"}
-    spec = {**on_pods(operation), "targetMatchConstraints": selection}
+    spec = {**on_pods(operation), "targetMatchConstraints": selection, "evaluation": evaluation}
     result = {"isMutatingPolicy": True, "policy": "a", "kind": "ConfigMap", "resources": ["shop/a"], "result": "pass"}
     return {
         "policy": manifest("MutatingPolicy", "policies.kyverno.io/v1", spec=spec),
@@ -54,7 +54,15 @@ def target_suite(operation):
 def cases():
     """Command, files, whether it succeeds, and a text in its output."""
     for operation in "CREATE", "DELETE":
-        yield "test . -f suite.json", target_suite(operation), True, "1 tests passed"
+        yield "test . -f suite.json", target_suite(operation, mutateExisting={"enabled": True}), True, "1 tests passed"
+
+    for evaluation in {}, {"mutateExisting": {}}, {"mutateExisting": {"enabled": False}}:
+        files = target_suite("CREATE", **evaluation)
+        yield "test . -f suite.json", files, False, "0 tests passed"
+        yield "check --strict policy.json", files, False, "changes nothing: mutateExisting is not enabled"
+        command = APPLY + " --target-resource target.json"
+        yield command, files, True, "pass: 0, fail: 0, warn: 0, error: 0, skip: 1"
+        yield command + " --show-passes -o json", files, True, "mutateExisting.enabled is not true"
 
     for field in "annotations", "labels":
         policy = classic(validate={"pattern": {"metadata": {f"=({field})": {"X(debug)": "null"}}}})

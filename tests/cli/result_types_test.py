@@ -57,7 +57,8 @@ def fields(value):
         yield "Object", kind, merging(disguised(value, "Object{}"))
         yield "list", kind, patching(disguised(value, "[JSONPatch{}]"))
     targets = {"expression": disguised(value, SAMPLES["map"])}
-    yield ("map", "MutatingPolicy", merging("Object{}") | {"targetMatchConstraints": targets})
+    existing = {"targetMatchConstraints": targets, "evaluation": {"mutateExisting": {"enabled": True}}}
+    yield ("map", "MutatingPolicy", merging("Object{}") | existing)
     yield "bool", "GeneratingPolicy", {"generate": plain}
     yield ("bool", "GeneratingPolicy", {"generate": [{"expression": "true"}], "matchConditions": named})
     yield "bool", "DeletingPolicy", {"schedule": "* * * * *", "conditions": named}

@@ -116,11 +116,12 @@ class MutatingLoader final : public KindLoader {
     policy->replace_atomics = BoolAt(evaluation, "useServerSideApply", false);
     policy->reinvoke_if_needed = spec.StringAt("reinvocationPolicy") == "IfNeeded";
     policy->skip_background_requests = BoolAt(evaluation, "skipBackgroundRequests", true);
+    policy->targets.are_mutated = IsEnabled(evaluation, "mutateExisting", false);
     CompileSections(spec, *policy, errors);
     if (errors.enough()) return policy;
     CheckConditions(spec, *policy, errors);
     RequireRules(*policy, errors);
-    if (!policy->admission && !IsEnabled(evaluation, "mutateExisting", false)) {
+    if (!policy->admission && !policy->targets.are_mutated) {
       errors.Forbidden("spec.evaluation", kBothOff);
     }
     return policy;

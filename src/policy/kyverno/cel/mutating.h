@@ -32,6 +32,7 @@ struct MutationTargets {
   Expression expression;  // gives the objects; without a program: the rules of `constraints` do
   std::vector<NamedExpression> conditions;
   bool present = false;
+  bool are_mutated = false;  // evaluation.mutateExisting.enabled
 };
 
 struct MutatingPolicy final : PolicyCommon {

@@ -313,6 +313,11 @@ Evaluation EvaluateTargets(const MutatingPolicy& policy, RequestContext& context
                            base::ArenaVector<ProducedObject>& produced) {
   Evaluation out(context.arena);
   if (Applicable(policy, context, out) != &policy) return out;
+  if (!policy.targets.are_mutated) {
+    out.Set(Outcome::kSkip, "",
+            "the targets are not mutated, because evaluation.mutateExisting.enabled is not true");
+    return out;
+  }
 
   Activation activation(policy, context);
   // Kyverno selects the targets of a DELETE with the deleted object as `object`.

@@ -99,7 +99,8 @@ TEST_F(KyvernoMutating, TargetsAreChangedInsteadOfTheTrigger) {
   cluster_.objects["secrets"] = {
       Parse("{apiVersion: v1, kind: Secret, metadata: {name: a, namespace: ns, labels: {x: z}}}"),
       Parse("{apiVersion: v1, kind: Secret, metadata: {name: b, namespace: ns}}")};
-  ASSERT_EQ(AddMutating("  targetMatchConstraints:\n"
+  ASSERT_EQ(AddMutating("  evaluation: {mutateExisting: {enabled: true}}\n"
+                        "  targetMatchConstraints:\n"
                         "    resourceRules: [{apiGroups: [''], apiVersions: ['*'], operations: "
                         "[CREATE], resources: [secrets]}]\n"
                         "    objectSelector: {matchLabels: {x: z}}\n"
@@ -119,7 +120,8 @@ TEST_F(KyvernoMutating, TargetsAreChangedInsteadOfTheTrigger) {
 TEST_F(KyvernoMutating, AnExpressionChoosesTargets) {
   cluster_.objects["secrets"] = {
       Parse("{apiVersion: v1, kind: Secret, metadata: {name: a, namespace: ns}}")};
-  ASSERT_EQ(AddMutating("  targetMatchConstraints: {expression: \"resource.Get('v1', 'secrets', "
+  ASSERT_EQ(AddMutating("  evaluation: {mutateExisting: {enabled: true}}\n"
+                        "  targetMatchConstraints: {expression: \"resource.Get('v1', 'secrets', "
                         "object.metadata.namespace, 'a')\"}\n" +
                         JsonPatch("[JSONPatch{op: 'add', path: '/type', value: 'Opaque'}]")),
             "");
