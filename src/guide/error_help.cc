@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <span>
+#include <vector>
 
 #include "base/join.h"
 #include "base/text.h"
@@ -10,6 +12,7 @@
 #include "cel/syntax/ast.h"
 #include "cel/syntax/parser.h"
 #include "guide/hyphenated_keys.h"
+#include "guide/members.h"
 #include "guide/signatures.h"
 #include "guide/syntax_help.h"
 
@@ -99,38 +102,11 @@ constexpr std::array kFunctions = {
 constexpr std::array<std::string_view, 8> kTopMembers = {
     "metadata", "spec", "status", "data", "stringData", "kind", "apiVersion", "rules"};
 
-// Of a request, a user and a Namespace: the types do not list what they have.
-constexpr std::array<std::string_view, 31> kKnownMembers = {"uid",
-                                                            "kind",
-                                                            "resource",
-                                                            "subResource",
-                                                            "requestKind",
-                                                            "requestResource",
-                                                            "requestSubResource",
-                                                            "name",
-                                                            "namespace",
-                                                            "operation",
-                                                            "userInfo",
-                                                            "dryRun",
-                                                            "options",
-                                                            "object",
-                                                            "oldObject",
-                                                            "username",
-                                                            "groups",
-                                                            "extra",
-                                                            "metadata",
-                                                            "labels",
-                                                            "annotations",
-                                                            "spec",
-                                                            "status",
-                                                            "phase",
-                                                            "group",
-                                                            "version",
-                                                            "finalizers",
-                                                            "generateName",
-                                                            "creationTimestamp",
-                                                            "op",
-                                                            "path"};
+// The members of a user, a Namespace, a kind and a JSON Patch, whose CEL types do not list them.
+constexpr std::string_view kOtherKnownMembers[] = {
+    "username", "groups", "extra", "metadata", "labels",     "annotations",  "spec",
+    "status",   "phase",  "group", "version",  "finalizers", "generateName", "creationTimestamp",
+    "op",       "path"};
 
 constexpr std::size_t kMostNames = 12;  // in one list
 
@@ -326,7 +302,9 @@ class CheckHelp {
     constexpr std::string_view kStart = "undefined field '";
     const std::string_view field =
         message.substr(kStart.size(), message.rfind('\'') - kStart.size());
-    const std::string_view near = base::ClosestName(field, kKnownMembers);
+    std::vector<std::string_view> known(std::begin(kRequestMembers), std::end(kRequestMembers));
+    known.insert(known.end(), std::begin(kOtherKnownMembers), std::end(kOtherKnownMembers));
+    const std::string_view near = base::ClosestName(field, known);
     if (field == "user") return DidYouMean("userInfo");
     return near.empty() || near == field ? std::string() : DidYouMean(near);
   }

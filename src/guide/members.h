@@ -24,6 +24,23 @@
 
 namespace portcullis::guide {
 
+// The members of an admission request.
+inline constexpr std::string_view kRequestMembers[] = {"uid",
+                                                       "kind",
+                                                       "resource",
+                                                       "subResource",
+                                                       "requestKind",
+                                                       "requestResource",
+                                                       "requestSubResource",
+                                                       "name",
+                                                       "namespace",
+                                                       "operation",
+                                                       "userInfo",
+                                                       "dryRun",
+                                                       "options",
+                                                       "object",
+                                                       "oldObject"};
+
 struct UnknownMember {
   std::string name;            // "imge"
   std::string text;            // "a Pod has no `spec.containers[].imge`"

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "guide/hyphenated_keys.h"
 #include "guide/jmespath_defaults.h"
+#include "guide/members.h"
 #include "jmespath/jmespath.h"
 #include "jmespath/syntax.h"
 #include "json/json.h"
@@ -84,23 +85,13 @@ std::optional<std::string> HelpForNameOfRequest(const jmespath::Expression& expr
   if (key == "userInfo" || key == "roles" || key == "clusterRoles")
     return "this request has no `" + name + "`; " + std::string(kOfUser);
   if (key == "oldObject" || key == "object") {
-    return std::string("a ") + (key == "object" ? "DELETE" : "CREATE") + " has no `request." +
-           name + "`: limit the rule with `operations` in its `match`";
+    return (key == "object" ? "a DELETE has no `request." : "a CREATE has no `request.") + name +
+           "`: limit the rule with `operations` in its `match`";
   }
   if (key == "name")
     return R"(background scans have no `request.name`: write `request.object."metadata".name`)";
-  constexpr std::string_view kOthers[] = {"uid",
-                                          "kind",
-                                          "resource",
-                                          "subResource",
-                                          "requestKind",
-                                          "requestResource",
-                                          "requestSubResource",
-                                          "namespace",
-                                          "operation",
-                                          "dryRun",
-                                          "options"};
-  return std::ranges::count(kOthers, key) != 0 ? std::optional(std::string()) : std::nullopt;
+  if (std::ranges::count(kRequestMembers, key) == 0) return std::nullopt;
+  return std::string();
 }
 
 // Returns true if each path of the expression that has `key` leads to a string or a boolean.
