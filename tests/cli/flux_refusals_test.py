@@ -71,9 +71,21 @@ class Refusals(Scenario):
             ("${V}", "!a,b"),
             ("${V}", '"it\\\'s"'),
             ("${V:+a}*", ""),
+            ("${V#*}", "@a"),
+            ("${V#[*@]}", "@a"),
+            ("${V#\\*}", "*a"),
+            ('\t${V#"}', '"a'),
+            ("${V%?}", "é"),
+            ("${V^}", "élan"),
+            ("${V}${V/$${V./x}", "'a'"),
+            ({"k" * 75: "${V// /_}"}, "{a: {b: 1}}"),
+            ({"one\n${V}": "a"}, "C:\\dir"),
+            ({"k" * 129: "${V}"}, "a: b"),
+            ("\\\n${V:-\u0085}", '"?"'),
         ):
             self.assertFalse(self.is_refused(text, V=value), (text, value))
         self.assertFalse(self.is_refused("${A}", "${B}", A="&one 1", B="*one"))
+        self.assertFalse(self.is_refused("${A}", "${B}", A="\r--- a", B="@a"))
 
     def test_the_warning_has_its_place_and_the_object_is_still_checked(self):
         self.write("cluster/release.yaml", flux("apps", "./apps", V=ALIAS, TAG="latest"))

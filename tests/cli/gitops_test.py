@@ -50,6 +50,8 @@ class Variables(Scenario):
             "${REGION/west/east}": "eu-east",
             "${REGION^^}": "EU-WEST",
             "${REGION%-*}": "eu",
+            "${REGION#*}": "u-west",
+            "${REGION%*}": "eu-wes",
             "$${REGION}": "${REGION}",
             "$REGION {": "$REGION {",
         }
@@ -192,6 +194,11 @@ class Variables(Scenario):
         self.cli(
             "apply policy.yaml apps/data.yaml -r clusters,apps/web.yaml --strict --flux-var Y=1", 3, "${X} is unknown"
         )
+
+    def test_a_pattern_that_is_not_evaluated_leaves_the_value_unknown(self):
+        for text in "${REGION#[a-z]}", "${REGION%\\t}", "${REGION#${REGION}}":
+            self.write("apps/web.yaml", pod(nodeSelector={"a": text}))
+            self.cli(APPLY, 0, "${REGION} is unknown", "unchecked: 1")
 
     def test_forms_that_are_not_substituted(self):
         for selector, reason in (({"${REGION}": "a"}, "keys"), ({"a": "${#REGION}"}, "not supported")):

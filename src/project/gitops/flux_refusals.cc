@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <initializer_list>
 #include <optional>
 #include <string>
 #include <utility>
@@ -60,6 +61,15 @@ bool IsPlainWord(std::string_view text) {
          std::ranges::all_of(text, is_safe);
 }
 
+bool HasAnyOf(std::string_view text, std::initializer_list<std::string_view> parts) {
+  return std::ranges::any_of(
+      parts, [text](std::string_view part) { return text.find(part) != std::string_view::npos; });
+}
+
+bool HasUnusualLineBreak(std::string_view text) {
+  return HasAnyOf(text, {"\r", "\u0085", "\u2028", "\u2029"});
+}
+
 // Returns true if the text has something that Go's YAML library may read although libyaml refuses
 // it: a tag with a bracket or a comma, the escape `\'`, a colon before a bracket or a comma, or an
 // unusual line break.
@@ -69,14 +79,30 @@ bool MayBeLenientInGo(std::string_view text) {
     const bool starts_word = at == 0 || std::string_view(" \t[{,").find(text[at - 1]) != kNone;
     if (starts_word && text.find_first_of(",[]", at) < text.find(' ', at)) return true;
   }
-  constexpr std::string_view kParts[] = {"\\'", ":,", ":?",     ":[",     ":]",    ":{",
-                                         ":}",  "\r", "\u0085", "\u2028", "\u2029"};
-  return std::ranges::any_of(kParts,
-                             [text](std::string_view part) { return text.find(part) != kNone; });
+  return HasAnyOf(text, {"\\'", ":,", ":?", ":[", ":]", ":{", ":}"}) || HasUnusualLineBreak(text);
+}
+
+// Returns true if an operator's pattern has a `$`, or a space as in `${V// /_}`. Flux may break a
+// long line at a space, which changes the pattern.
+bool HasUncertainPattern(std::string_view text) {
+  for (std::size_t at = text.find("${"); at != std::string_view::npos; at = text.find("${")) {
+    text.remove_prefix(at + 2);
+    while (!text.empty() && IsInVariableName(text.front())) text.remove_prefix(1);
+    if (text.find_first_of("/#%") == 0 && text.find_first_of(" $") < text.find('}')) return true;
+  }
+  return false;
+}
+
+// Returns true if Flux writes the key as `key:`. It writes other keys after `?`, where more is
+// valid.
+bool IsSimpleKey(std::string_view key) {
+  constexpr std::size_t kLongestInGo = 128;
+  return key.size() <= kLongestInGo && key.find('\n') == std::string_view::npos;
 }
 
 // Returns the field's text after substitution, or nullopt if it is not certain how Flux reads it.
 std::optional<std::string> CertainText(std::string_view text, const VariableScope& scope) {
+  if (MayBeLenientInGo(text) || HasUncertainPattern(text)) return std::nullopt;
   std::optional<std::string> result = SubstituteIfCertain(text, scope);
   return result && MayBeLenientInGo(*result) ? std::nullopt : result;
 }
@@ -104,7 +130,7 @@ class RefusedFieldFinder {
       const doc::Value& value = is_map ? container.as_map()[i].value : container.as_list()[i];
       const bool has_members = value.is_map() || value.is_list();
       const bool has_variable = value.is_string() && MayHaveVariable(value.as_string());
-      if (!has_members && !has_variable && !MayHaveVariable(key)) continue;
+      if ((!has_members && !has_variable && !MayHaveVariable(key)) || !IsSimpleKey(key)) continue;
       path_.push_back(is_map ? doc::PathStep(std::string(key))
                              : doc::PathStep(static_cast<std::int64_t>(i)));
       if (MayHaveVariable(key)) Check(key, [&] { return Entry(key, doc::Value::Null()); });
@@ -143,14 +169,18 @@ class RefusedFieldFinder {
 // for an alias. An uncertain field keeps its text, without the variables.
 bool ObjectFailsToParse(const doc::Value& object, const VariableScope& scope) {
   base::Arena arena;
+  bool may_end_early = false;  // Flux reads nothing after a line break and `---`
   const auto without_doubt = [&](const doc::Value& value,
                                  const input::ValuePosition& /*position*/) {
     const std::string_view text = value.is_string() ? value.as_string() : "";
     if (!MayHaveVariable(text) || CertainText(text, scope)) return std::optional<doc::Value>();
+    may_end_early =
+        may_end_early || HasUnusualLineBreak(SubstituteIfCertain(text, scope).value_or(""));
     return std::optional(
         doc::MakeString(arena, absl::StrReplaceAll(std::string(text), {{"${", "x{"}})));
   };
-  return FailsToParse(input::RewriteScalars(object, arena, without_doubt).value_or(object), scope);
+  const doc::Value certain = input::RewriteScalars(object, arena, without_doubt).value_or(object);
+  return !may_end_early && FailsToParse(certain, scope);
 }
 
 }  // namespace

@@ -46,11 +46,14 @@ std::optional<std::string> Replaced(std::string value, std::string_view argument
   return value;
 }
 
-// Evaluates `${v#pattern}` and `${v%pattern}`, which remove a prefix or a suffix.
-std::string WithoutAffix(const std::string& value, std::string_view pattern, bool front,
-                         bool longest) {
-  for (std::size_t i = 0; i <= value.size(); ++i) {
-    const std::size_t size = longest ? value.size() - i : i;
+// Evaluates `${v#pattern}` and `${v%pattern}`, which remove a prefix or a suffix. Unlike a shell,
+// Flux never takes the empty text for the shortest match. Returns nullopt for a pattern with a
+// character class, an escape or a variable.
+std::optional<std::string> WithoutAffix(const std::string& value, std::string_view pattern,
+                                        bool front, bool longest) {
+  if (pattern.find_first_of("[\\$") != kNoPosition) return std::nullopt;
+  for (std::size_t i = 0; i < value.size(); ++i) {
+    const std::size_t size = longest ? value.size() - i : i + 1;
     if (base::WildcardMatch(pattern, value.substr(front ? 0 : value.size() - size, size))) {
       return value.substr(front ? size : 0, value.size() - size);
     }
@@ -61,10 +64,10 @@ std::string WithoutAffix(const std::string& value, std::string_view pattern, boo
 // Applies the operator that follows a variable's name. Returns nullopt if the operator is
 // unsupported, so that the value counts as unknown.
 std::optional<std::string> ApplyOperator(const std::string& value, std::string_view text) {
-  if (text.empty() || value.empty()) return value;
+  if (value.empty()) return value;
   const bool doubled = text.size() > 1 && text[0] == text[1];
   const std::string_view argument = text.substr(doubled ? 2 : 1);
-  const std::size_t cased = doubled ? value.size() : 1;
+  const std::size_t cased = doubled ? value.size() : base::DecodeRune(value).size;
   switch (text[0]) {
     case ':':
       return Substring(value, argument);
@@ -227,7 +230,10 @@ class Substituter {
       if (!nested.variable.empty()) return std::nullopt;
       return fallback;
     }
-    return value ? ApplyOperator(*value, rest) : std::nullopt;
+    if (!value || rest.empty()) return value;
+    // Operators count bytes, so they may cut a character in two.
+    value = ApplyOperator(*value, rest);
+    return value && base::IsValidUtf8(*value) ? value : std::nullopt;
   }
 
   const VariableScope& scope_;
