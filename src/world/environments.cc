@@ -41,9 +41,14 @@ struct NameParts {
   bool is_whole() const { return before.empty() && after.empty(); }
 };
 
+bool SeparatesWords(char c) { return c == '-' || c == '_' || c == '.' || c == ' '; }
+
 NameParts SplitName(std::string_view name) {
   for (std::size_t begin = 0; begin < name.size();) {
-    const std::size_t end = std::min(name.find_first_of("-_. ", begin), name.size());
+    // A list splits names for each pair of files, and find_first_of would call memchr for each
+    // byte.
+    std::size_t end = begin;
+    while (end < name.size() && !SeparatesWords(name[end])) ++end;
     const std::string_view word = name.substr(begin, end - begin);
     if (const std::string_view usual = EnvironmentNamed(word); !usual.empty())
       return {word, usual, name.substr(0, begin), name.substr(end)};
