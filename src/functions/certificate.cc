@@ -1,5 +1,7 @@
 #include "functions/certificate.h"
 
+#include <algorithm>
+
 #include "go/time.h"
 
 namespace portcullis::functions {
@@ -150,6 +152,10 @@ std::string ParseDistinguishedName(std::string_view whole, DistinguishedName& ou
 
 std::string ParsePublicKeyInfo(std::string_view whole, PublicKeyInfo& out) {
   static const der::Oid kRsa = {1, 2, 840, 113549, 1, 1, 1};
+  // ML-DSA-44, ML-DSA-65 and ML-DSA-87 (RFC 9881).
+  static const der::Oid kMlDsa[] = {{2, 16, 840, 1, 101, 3, 4, 3, 17},
+                                    {2, 16, 840, 1, 101, 3, 4, 3, 18},
+                                    {2, 16, 840, 1, 101, 3, 4, 3, 19}};
   out.whole = whole;
   Reader outer(whole);
   Reader info;
@@ -166,6 +172,7 @@ std::string ParsePublicKeyInfo(std::string_view whole, PublicKeyInfo& out) {
   der::Oid oid;
   algorithm.ReadOid(oid);
   out.is_rsa = oid == kRsa;
+  out.is_ml_dsa = std::ranges::count(kMlDsa, oid) != 0;
   if (!out.is_rsa) return {};
   if (algorithm.rest() != std::string_view("\x05\x00", 2)) {
     return "x509: RSA key missing NULL parameters";

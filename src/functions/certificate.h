@@ -64,6 +64,7 @@ struct NameConstraints {
 struct PublicKeyInfo {
   std::string_view whole;
   bool is_rsa = false;
+  bool is_ml_dsa = false;
   std::string_view modulus;  // big-endian, without leading zeros
   std::int64_t exponent = 0;
 };

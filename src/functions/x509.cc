@@ -359,6 +359,13 @@ base::Result<Value> DecodeX509(std::string_view pem, X509Members members, base::
 
 bool HasCertificate(std::string_view pem) { return !CertificatesOf(pem).empty(); }
 
+bool IsMlDsaRequest(std::string_view pem) {
+  const std::optional<PemBlock> block = DecodePem(pem);
+  if (!block || block->type != "CERTIFICATE REQUEST") return false;
+  const auto request = ParseCertificateRequest(block->bytes);
+  return request.ok() && request->key.is_ml_dsa;
+}
+
 std::vector<CertificateFacts> CertificatesOf(std::string_view pem) {
   std::vector<CertificateFacts> out;
   while (const std::optional<PemBlock> block = DecodePem(pem, &pem)) {

@@ -35,6 +35,9 @@ base::Result<doc::Value> DecodeX509(std::string_view pem, X509Members members, b
 // authorities must have.
 bool HasCertificate(std::string_view pem);
 
+// Returns true if the first block of `pem` is a certificate request for an ML-DSA key.
+bool IsMlDsaRequest(std::string_view pem);
+
 // What tells whether a certificate is of any use.
 struct CertificateFacts {
   std::string name;             // the common name of its owner; may be empty

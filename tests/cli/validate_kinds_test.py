@@ -5,6 +5,7 @@ import sys
 from scenario import BINARY, ROOT, Object, Scenario, deployment, native, obj, pod
 
 sys.path.insert(0, str(ROOT / "tests/record"))
+import signing_requests
 import validation_cases as cases
 
 OBJECTS = cases.load("cluster-objects.yaml")
@@ -51,6 +52,16 @@ class Kinds(Scenario):
             self.cli("validate one.yaml --strict", 3, "only partially validated", "not checked: missing-rules")
         self.write("one.yaml", {**selected, "spec": {"selectors": [{"cel": {"expression": "device.driver =="}}]}})
         self.cli("validate one.yaml", 1, "spec.selectors[0].cel.expression")
+
+    def test_a_new_signing_request_cannot_have_an_ml_dsa_key(self) -> None:
+        requests = signing_requests.load(["digital signature"])
+        refusal = ["spec.request: Invalid value: ML-DSA keys cannot be used for requests"]
+        expected = {"ed25519": [], "ml-dsa-44": refusal, "ml-dsa-65": refusal, "ml-dsa-87": refusal}
+        objects = list(requests.values())
+        for version in "1.34", "1.38":
+            errors = cases.validate(BINARY, objects, [], [], "--kubernetes-version", version)
+            self.assertEqual(dict(zip(requests, errors, strict=True)), expected)
+        self.assertEqual(cases.validate(BINARY, objects, [], objects), [[]] * len(objects))
 
     def test_misplaced_built_in_kinds(self) -> None:
         self.write("ok.yaml", pod())

@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "functions/x509.h"
 #include "go/encoding.h"
 #include "go/text.h"
 #include "validation/builtin/rules.h"
@@ -147,9 +148,13 @@ void NodeObject(const Node& node) {
 constexpr Rule kCoreClusterRows[] = {{"Event", CoreEvent}, {"Node", NodeObject}};
 
 void SigningRequest(const Node& request) {
-  if (!HasPart(go::Base64Decode(request.Text()).value_or(""),
-               "-----BEGIN CERTIFICATE REQUEST-----"))
+  const std::string pem = go::Base64Decode(request.Text()).value_or("");
+  if (!HasPart(pem, "-----BEGIN CERTIFICATE REQUEST-----"))
     request.Report(Reason::kInvalid, {}, "PEM block type must be CERTIFICATE REQUEST");
+  // The feature gate CertificateSigningRequestMLDSA is off by default. It does not affect an
+  // update, in which the API server keeps the stored request.
+  if (!request.Old() && functions::IsMlDsaRequest(pem))
+    request.Report(Reason::kInvalid, {}, "ML-DSA keys cannot be used for requests");
 }
 
 void KeyUsages(const Node& usages) {
