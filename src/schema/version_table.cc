@@ -4,9 +4,9 @@
 //   1.32  v1.32.3
 //   1.33  v1.33.4
 //   1.34  v1.34.3
-//   1.35  v1.37.2
-//   1.36  v1.37.2
-//   1.37  v1.37.2
+//   1.35  v1.38.0-rc.0
+//   1.36  v1.38.0-rc.0
+//   1.37  v1.38.0-rc.0
 //   1.38  v1.38.0-rc.0
 // NOLINTBEGIN
 // clang-format off
@@ -42,6 +42,10 @@ static constexpr ApiHistory kApiHistoryRows[] = {
 {"resource.k8s.io/v1", "ResourceSlice", {34, 38}, {34, 38}, {}, ""},
 {"resource.k8s.io/v1alpha3", "DeviceTaintRule", {33, 38}, {}, {}, ""},
 {"resource.k8s.io/v1alpha3", "ResourcePoolStatusRequest", {36, 38}, {}, {}, ""},
+{"resource.k8s.io/v1beta1", "DeviceClass", {32, 37}, {}, {}, ""},
+{"resource.k8s.io/v1beta1", "ResourceClaim", {32, 37}, {}, {}, ""},
+{"resource.k8s.io/v1beta1", "ResourceClaimTemplate", {32, 37}, {}, {}, ""},
+{"resource.k8s.io/v1beta1", "ResourceSlice", {32, 37}, {}, {}, ""},
 {"resource.k8s.io/v1beta2", "DeviceClass", {33, 38}, {}, {}, ""},
 {"resource.k8s.io/v1beta2", "DeviceTaintRule", {36, 38}, {}, {}, ""},
 {"resource.k8s.io/v1beta2", "ResourceClaim", {33, 38}, {}, {}, ""},
@@ -100,7 +104,7 @@ static constexpr FieldHistory kFieldHistoryRows[] = {
 {"io.k8s.api.core.v1.Lifecycle", "stopSignal", 33, 38},
 {"io.k8s.api.core.v1.NodeRuntimeHandlerFeatures", "cgroupNamespaces", 38, 38},
 {"io.k8s.api.core.v1.NodeRuntimeHandlerFeatures", "userNamespaces", 31, 31},
-{"io.k8s.api.core.v1.NodeSpec", "podPreemptionPolicy", 37, 37},
+{"io.k8s.api.core.v1.NodeSpec", "podPreemptionPolicy", 37, 38},
 {"io.k8s.api.core.v1.NodeStatus", "declaredFeatures", 35, 35},
 {"io.k8s.api.core.v1.NodeStatus", "features", 31, 31},
 {"io.k8s.api.core.v1.NodeSystemInfo", "runningInUserNamespace", 37, 37},
@@ -146,7 +150,16 @@ static constexpr FieldHistory kFieldHistoryRows[] = {
 {"io.k8s.api.core.v1.VolumeProjection", "podCertificate", 34, 37},
 {"io.k8s.api.discovery.v1.EndpointHints", "forNodes", 33, 34},
 {"io.k8s.api.resource.v1.Counter", "consumptionPolicy", 38, 38},
-{"io.k8s.api.resource.v1.Device", "nodeAllocatableResources", 37, 37},
+{"io.k8s.api.resource.v1.Device", "allNodes", 30, 36},
+{"io.k8s.api.resource.v1.Device", "allowMultipleAllocations", 30, 36},
+{"io.k8s.api.resource.v1.Device", "bindingConditions", 30, 36},
+{"io.k8s.api.resource.v1.Device", "bindingFailureConditions", 30, 36},
+{"io.k8s.api.resource.v1.Device", "bindsToNode", 30, 36},
+{"io.k8s.api.resource.v1.Device", "consumesCounters", 30, 36},
+{"io.k8s.api.resource.v1.Device", "nodeAllocatableResources", 37, 39},
+{"io.k8s.api.resource.v1.Device", "nodeName", 30, 36},
+{"io.k8s.api.resource.v1.Device", "nodeSelector", 30, 36},
+{"io.k8s.api.resource.v1.Device", "taints", 30, 36},
 {"io.k8s.api.resource.v1.DeviceAttribute", "bools", 36, 36},
 {"io.k8s.api.resource.v1.DeviceAttribute", "ints", 36, 36},
 {"io.k8s.api.resource.v1.DeviceAttribute", "strings", 36, 36},
@@ -164,13 +177,15 @@ static constexpr FieldHistory kFieldHistoryRows[] = {
 {"io.k8s.api.resource.v1.ExactDeviceRequest", "capacity", 30, 36},
 {"io.k8s.api.resource.v1.ExactDeviceRequest", "derivedAttributes", 37, 39},
 {"io.k8s.api.resource.v1.ExactDeviceRequest", "tolerations", 30, 36},
-{"io.k8s.api.resource.v1.ResourceSliceSpec", "partitionTypeAttribute", 37, 37},
-{"io.k8s.api.resource.v1.ResourceSliceSpec", "skipNodeOperations", 37, 37},
+{"io.k8s.api.resource.v1.ResourceSliceSpec", "partitionTypeAttribute", 37, 39},
+{"io.k8s.api.resource.v1.ResourceSliceSpec", "perDeviceNodeSelection", 30, 36},
+{"io.k8s.api.resource.v1.ResourceSliceSpec", "sharedCounters", 30, 36},
+{"io.k8s.api.resource.v1.ResourceSliceSpec", "skipNodeOperations", 37, 38},
 {"io.k8s.api.storage.v1.CSIDriverSpec", "nodeAllocatableUpdatePeriodSeconds", 33, 35},
 {"io.k8s.api.storage.v1.CSIDriverSpec", "preventPodSchedulingIfMissing", 36, 37},
 {"io.k8s.api.storage.v1.CSIDriverSpec", "serviceAccountTokenInSecrets", 35, 35},
 {"io.k8s.api.storage.v1.CSINode", "status", 37, 37},
-{"io.k8s.api.storage.v1.CSINodeSpec", "driverRegistrations", 38, 38},
+{"io.k8s.api.storage.v1.CSINodeSpec", "driverRegistrations", 38, 39},
 {"io.k8s.api.storage.v1.VolumeError", "errorCode", 33, 33},
 {"io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionCondition", "observedGeneration", 35, 35},
 {"io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionStatus", "observedGeneration", 35, 35},

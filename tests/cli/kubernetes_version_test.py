@@ -106,6 +106,28 @@ class Versions(Scenario):
         self.write("a.yaml", pod(containers=[{"name": "a", "image": "a", "hostCgroupNamespace": True}]))
         self.cli("validate a.yaml --strict", 3, "Kubernetes 1.38 drops this field")
 
+    def test_a_dropped_field_of_a_partly_validated_kind_gets_a_warning(self) -> None:
+        registrations = [{"name": "disk.example.com", "nodeID": "a"}]
+        spec = {"drivers": [], "driverRegistrations": registrations}
+        self.write("a.yaml", obj("storage.k8s.io/v1", "CSINode", "a", spec=spec))
+        self.cli("validate a.yaml", 0, "spec.driverRegistrations: Kubernetes 1.38 drops this field")
+        self.cli("validate a.yaml --kubernetes-version 1.37", 1, "added in Kubernetes 1.38")
+        self.write("a.yaml", obj("v1", "Node", "a", spec={"podPreemptionPolicy": {"disableResizePreemption": ["a/b"]}}))
+        self.cli("validate a.yaml", 0, absent="drops this field")
+        self.cli("validate a.yaml --kubernetes-version 1.37", 0, "Kubernetes 1.37 drops this field")
+
+    def test_a_removed_api_keeps_its_schemas_and_defaults(self) -> None:
+        spec = {"devices": {"requests": [{"name": "a", "deviceClassName": "a"}]}}
+        self.write("a.yaml", obj("resource.k8s.io/v1beta1", "ResourceClaim", "a", spec=spec))
+        policy, binding = native("a", "object.spec.devices.requests[0].count == 1")
+        rule = {"apiGroups": ["resource.k8s.io"], "apiVersions": ["v1beta1"], "resources": ["resourceclaims"]}
+        policy["spec"]["matchConstraints"] = {"resourceRules": [rule | {"operations": ["CREATE"]}]}
+        self.write("policy.yaml", policy, binding)
+        for flag in "--kubernetes-version 1.33", "--kubernetes-version 1.37", "":
+            self.assertEqual([row[2] for row in self.verdicts(f"apply policy.yaml -r a.yaml {flag}", 0)], ["pass"])
+        self.cli("validate a.yaml --kubernetes-version 1.37", 1, "does not serve it by default; use resource.k8s.io/v1")
+        self.cli("validate a.yaml", 1, "Kubernetes 1.38 does not have it; use resource.k8s.io/v1")
+
     def test_a_new_expression_may_use_a_function_one_version_after_it_appears(self) -> None:
         self.statuses("check", {37: 2, 38: 0}, *native("a", "[1].includes(1)"))
         self.statuses("check", {38: 2}, *native("a", "cidr('10.0.0.0/8').isMask()"))

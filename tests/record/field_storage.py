@@ -74,15 +74,19 @@ def is_always_written(field: Field, schema: dict[str, Any]) -> bool:
     return "omitzero" not in field.options and ("omitempty" not in field.options or is_struct)
 
 
-def table(types: dict[str, Any], version: str) -> str:
-    """`types` are the OpenAPI schemas by name, such as io.k8s.api.core.v1.Pod. `version` is like 1.37.2."""
+def table(types: dict[str, Any], version: str, older: dict[str, str]) -> str:
+    """`types` are the OpenAPI schemas by name, such as io.k8s.api.core.v1.Pod. `version` is like 1.37.2.
+
+    For each type that this version no longer has, `older` names a release that has it.
+    """
     text = HEADER % version
     for name, schema in sorted(types.items()):
         properties = schema.get("properties")
         if not properties:
             continue
         *path, struct = name.removeprefix("io.k8s.").split(".")
-        known = {field.name: field for field in fields("/".join(["k8s.io", *path]), struct, version)}
+        release = older.get(name, version)
+        known = {field.name: field for field in fields("/".join(["k8s.io", *path]), struct, release)}
         if missing := properties.keys() - known.keys():
             sys.exit(f"the Go type of {name} lacks the fields {', '.join(sorted(missing))}")
         lists = {

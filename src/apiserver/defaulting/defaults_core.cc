@@ -205,6 +205,11 @@ void DefaultCount(Fields& fields) {
   if (fields.GetString("allocationMode") == "ExactCount") fields.DefaultInt("count", 1);
 }
 
+// v1beta1 has one type for requests and lists of alternatives; the latter have no class.
+void DefaultCountOfClass(Fields& fields) {
+  if (!fields.GetString("deviceClassName").empty()) DefaultCount(fields);
+}
+
 constexpr std::string_view kNowField = "timeAdded";
 
 void StampTaint(Fields& fields) {
@@ -214,6 +219,10 @@ void StampTaint(Fields& fields) {
   }
 }
 
+constexpr LiteralRule kDeviceLiterals[] = {
+    {"resource.v1beta1.Device", "basic", "{}"},
+};
+
 constexpr HookRule kDeviceHooks[] = {
     {"resource.v1.ExactDeviceRequest", DefaultCount},
     {"resource.v1.DeviceSubRequest", DefaultCount},
@@ -221,11 +230,14 @@ constexpr HookRule kDeviceHooks[] = {
     {"resource.v1beta2.DeviceSubRequest", DefaultCount},
     {"resource.v1.DeviceTaint", StampTaint},
     {"resource.v1beta2.DeviceTaint", StampTaint},
+    {"resource.v1beta1.DeviceTaint", StampTaint},
     {"resource.v1alpha3.DeviceTaint", StampTaint},
+    {"resource.v1beta1.DeviceRequest", DefaultCountOfClass},
+    {"resource.v1beta1.DeviceSubRequest", DefaultCount},
 };
 
 }  // namespace
 
-RuleGroup DeviceRules() { return {{}, kDeviceHooks}; }
+RuleGroup DeviceRules() { return {kDeviceLiterals, kDeviceHooks}; }
 
 }  // namespace portcullis::apiserver
