@@ -78,6 +78,9 @@ class Excuses {
   // Whether the leader may not have seen somebody delete an object that was created at `created`. A
   // successor then looks like somebody else's object, so the rule refuses it.
   bool MayMissDeletion(std::uint64_t created, std::uint64_t time, std::uint64_t due) const {
+    // A call that a silent connection has swallowed is repeated only after this timeout.
+    constexpr std::uint64_t kUntilTimedOut = 17'000;
+    if (Has({kSwallowedCall}, time, due + kUnderWay)) due += kUntilTimedOut;
     return (MayMiss(time, due) || IsCutOffAt(time)) &&
            Has({kFailedCall, kCrash, kRestart, kExpiredHistory}, created - kUnderWay,
                due + kUntilRetried);
