@@ -200,6 +200,24 @@ void AnHeirSurvivesABriefRefusal() {
   Expect(uid_of_binding().empty());
 }
 
+// An edit of the binding starts a run, which can find the trigger gone before the watch has shown
+// the trigger that replaces it.
+void ABindingWaitsForALateWatch() {
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    TeamCluster c(seed);
+    c.Apply({.name = "access", .parts = {"access"}});
+    c.Deploy("ann");
+    const std::string binding = "rolebindings/team-0/access";
+    const std::string before = UidOf(c.server().Find(binding));
+    c.Disturb({.lag = 2500});
+    c.Patch(binding, R"({"metadata":{"labels":{"edited":"yes"}}})");
+    c.Create(R"({"kind":"Deployment","metadata":{"namespace":"team-0","name":"bob"}})");
+    c.Delete("deployments/team-0/ann");
+    c.RunFor(kResyncPeriod);
+    Expect(!before.empty() && UidOf(c.server().Find(binding)) == before);
+  }
+}
+
 void ObjectsThatNoWatchHasShownAreForgottenWithTheirTrigger() {
   SharedData c({});
   c.Play({.action = ShareAction::kCreate, .data = "blue"});
@@ -263,6 +281,7 @@ void RunShareExamples() {
   UnsharedDataGoesInTheMiddleOfASplit();
   DataWaitsForAnHeirThatCannotTakeItOver();
   AnHeirSurvivesABriefRefusal();
+  ABindingWaitsForALateWatch();
   ObjectsThatNoWatchHasShownAreForgottenWithTheirTrigger();
   ARejectedRequestDelaysNoDeletion();
   AHangingWebhookDelaysNoOtherRule();

@@ -153,9 +153,12 @@ Treatment OfDueObject(const UnwantedObject& o, const Decision& decision) {
   if (deletes && o.has_users_content && !o.grants_access) return {Step::kLeaveToUser, decision};
   const bool is_kept = deletes && MustKeep(o);
   const bool has_source = decision.reason != Reason::kSourceMissing;
-  // Access must end promptly, so its deletion waits only for the rule's queued jobs.
-  const bool goes_with_trigger =
-      deletes && o.situation.event == TriggerEvent::kGone && !o.grants_access;
+  const bool is_gone = o.situation.event == TriggerEvent::kGone;
+  // The watch shows a trigger's replacement before it shows the deletion.
+  if (deletes && is_gone && o.grants_access && o.is_ahead_of_watch)
+    return {Step::kDelete, decision, Wait::kWatch};
+  // Access must end promptly, so its deletion then waits only for the rule's queued jobs.
+  const bool goes_with_trigger = deletes && is_gone && !o.grants_access;
   const HeirCheck check = goes_with_trigger ? o.others.check_after_trigger : HeirCheck::kJobs;
   Treatment out{is_kept ? Step::kKeep : deletes ? Step::kDelete : Step::kHandOver, decision};
   // Triggers that are older than the rule may want the object, unless it is a clone without a

@@ -60,7 +60,7 @@ struct UnwantedObject {
   // The trigger was written after the object, which nobody has edited, and before this leader ran
   // the rule for it. An update that only removes a label leaves no other trace.
   bool has_newer_trigger = false;
-  // The run has read a change of the trigger that the watch has not reported yet.
+  // The run has read a change or the deletion of the trigger that the watch has not reported yet.
   bool is_ahead_of_watch = false;
 
   // These matter only if the object looks like a user's copy of a generated one.

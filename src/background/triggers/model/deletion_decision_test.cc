@@ -117,5 +117,13 @@ TEST(DeletionDecisionTest, ACopyIsListedInsteadOfBeingDeleted) {
   EXPECT_EQ(DecideTreatment(copy).listed_because, Reason::kIsCopy);
 }
 
+TEST(DeletionDecisionTest, AccessEndsOnceTheWatchHasShownTheDeletion) {
+  const UnwantedObject binding = Binding(OfDeletedTrigger());
+  EXPECT_EQ(DecideTreatment(binding).wait, Wait::kNone);
+  EXPECT_EQ(DecideTreatment(With(binding, &UnwantedObject::is_ahead_of_watch)).wait, Wait::kWatch);
+  const UnwantedObject revoked = Binding(OfChangedTrigger());
+  EXPECT_EQ(DecideTreatment(With(revoked, &UnwantedObject::is_ahead_of_watch)).wait, Wait::kNone);
+}
+
 }  // namespace
 }  // namespace portcullis::background

@@ -29,9 +29,10 @@ base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& ob
   if (task_.request.empty()) {
     // The deletion is left to the watch event, which has its own item in the queue.
     if (object.is_null() && !task_.update.empty()) return {};
+    is_ahead_of_watch_ = task_.watched_version &&
+                         (object.is_null() ? !task_.quick_retries_exhausted
+                                           : CreationOf(object).version > *task_.watched_version);
     if (object.is_null()) return OnTriggerDeleted(trigger, object);
-    is_ahead_of_watch_ =
-        task_.watched_version && CreationOf(object).version > *task_.watched_version;
     if (IsTerminating(object) && rule_.generates) return OnTerminating(trigger, object);
     const match::AdmissionRequest request = RequestFor(*trigger.resource, object);
     PC_ASSIGN(const bool is_exempt, evaluator_.IsExempt(request));

@@ -120,7 +120,8 @@ class RuleEvaluation {
   TargetPages pages_;
   match::AdmissionRequest request_;
   // The run has read a newer trigger than the watch has shown, so the task's causes may be
-  // incomplete.
+  // incomplete. A deletion that the watch lacks counts only during the quick retries, so that a
+  // broken watch cannot keep access from ending.
   bool is_ahead_of_watch_ = false;
   engine::Answer answer_;
   // The rule has never applied to the trigger, for example because the trigger is older. The run
