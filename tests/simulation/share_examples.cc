@@ -129,6 +129,18 @@ void AVisitorGivesTheDataBackWhileItsWatchIsSilent() {
   Expect(before.size() == 2 && c.Uids() == before);
 }
 
+void DataGoesWithAnHeirWhileItsWatchIsSilent() {
+  SharedData c({});
+  const std::string heir = c.Add(kUntilListed);
+  const std::string owner = c.Add(kUntilListed);
+  const Names before = c.Uids();
+  c.StallGeneratedWatches(kResyncPeriod);
+  c.Remove(owner, kPromptMilliseconds);
+  c.Remove(heir, kPromptMilliseconds);
+  c.Add();
+  Expect(c.HasReplaced(before));
+}
+
 void AWorkloadWithoutARequestInheritsOnlyIrreplaceableData() {
   SharedData c({.is_cel = true, .reads_requester = true, .follows_kyverno = true});
   const Names before = c.Uids();
@@ -276,6 +288,7 @@ void RunShareExamples() {
   AWorkloadThatAppearsDuringTheWaitGetsNewData();
   AWorkloadThatHasWaitedForAMinuteKeepsTheData();
   AVisitorGivesTheDataBackWhileItsWatchIsSilent();
+  DataGoesWithAnHeirWhileItsWatchIsSilent();
   AWorkloadWithoutARequestInheritsOnlyIrreplaceableData();
   DataThatMovesToAnotherPolicySurvivesItsOwner();
   UnsharedDataGoesInTheMiddleOfASplit();

@@ -301,6 +301,7 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   state.maybe_created.insert(outcome.maybe_created.begin(), outcome.maybe_created.end());
   PairCreated(state);
   for (const auto& [object, former] : outcome.taken) NoteTaken(former, owner, object);
+  for (const auto& [uid, heir] : outcome.handed_over) NoteHandedOver(owner, heir, uid);
   if (outcome.is_repeated() && !outcome.awaits_older_triggers()) return;
   state.stale_clones = outcome.stale_clones;
   state.exception = outcome.exception;

@@ -219,6 +219,9 @@ class GeneratedObjects {
   // once, because the new trigger may be gone before the rule has run for the old one again. If an
   // irreplaceable object passes to another rule, it also takes its other heirs along.
   void NoteTaken(const Owner& from, const Owner& to, const Downstream& object);
+  // The object with this UID has passed from `from` to the trigger `heir`. This gives it to the
+  // heir at once, because the heir may be gone before the watch has shown the new labels.
+  void NoteHandedOver(const Owner& from, const std::string& heir, const std::string& uid);
   // The owner stops contesting each object for whose ObjectRef::Key `stays` is false.
   void Withdraw(const Owner& owner, const std::function<bool(const std::string&)>& stays);
 

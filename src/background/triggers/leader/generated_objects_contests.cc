@@ -44,6 +44,20 @@ void GeneratedObjects::NoteTaken(const Owner& from, const Owner& to, const Downs
   }
 }
 
+void GeneratedObjects::NoteHandedOver(const Owner& from, const std::string& heir,
+                                      const std::string& uid) {
+  const Downstream* former = states_.Of(from).Find(uid);
+  TriggerState& next = states_.Edit({from.rule, heir});
+  if (former == nullptr || next.Find(uid) != nullptr) return;  // the watch has shown it
+  Downstream& object = next.objects.emplace_back(Downstream{former->ref, uid});
+  object.minutes_expected = 0;
+  object.was_clone = former->was_clone;
+  object.is_unknown_to_kyverno = former->is_unknown_to_kyverno;
+  object.created = former->created;
+  object.synced = former->synced;
+  if (former->is_paired()) SetPairing(object, PairingState::kPaired);
+}
+
 void GeneratedObjects::Withdraw(const Owner& owner,
                                 const std::function<bool(const std::string&)>& stays) {
   std::erase_if(states_.Edit(owner).contested, [&](const std::string& key) {

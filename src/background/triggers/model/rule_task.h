@@ -410,6 +410,8 @@ struct RuleOutcome {
   // The held objects that are about to pass to another trigger, which must store the hold first. It
   // maps the object's UID to that trigger's UID.
   std::map<std::string, std::string> passing_holds;
+  // Maps the UID of each object that has passed to an heir to the UID of that trigger.
+  std::map<std::string, std::string> handed_over;
   // The objects to delete after a grace period, each with the reason.
   std::vector<std::pair<Downstream, Reason>> obsolete;
   // Maps an object's UID to the reason why it stays although the rule no longer generates it.

@@ -276,6 +276,7 @@ base::Result<Wait> GenerateRun::Remove(const Treatment& treatment, const Downstr
     PC_TRY(writer_.Update(known.ref, live,
                           ForAnotherTrigger(known.ref, HandedOver(live, heir, arena_)),
                           {.reason = "it passes to another trigger that generates it"}, arena_));
+    out_.handed_over[known.uid] = heir.uid;
   }
   out_.has_written = true;
   return Wait::kNone;
