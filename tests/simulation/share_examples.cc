@@ -230,6 +230,24 @@ void ABindingWaitsForALateWatch() {
   }
 }
 
+void ABrokenWatchDelaysTheEndOfAccessByAtMostAMinute() {
+  TeamCluster c(1);
+  c.Apply({.name = "access", .parts = {"access"}});
+  c.Deploy("ann");
+  const auto has_binding = [&c] {
+    return !c.server().Find("rolebindings/team-0/access").is_null();
+  };
+  c.ThrottleLists("deployments", 10 * kResyncPeriod);
+  c.ExpireHistory();
+  c.RunFor(kPromptMilliseconds);
+  c.Delete("deployments/team-0/ann");
+  c.Patch("rolebindings/team-0/access", R"({"metadata":{"labels":{"edited":"yes"}}})");
+  c.RunFor(kUntilListed);
+  Expect(has_binding());
+  c.RunFor(60'000 - kUntilListed);
+  Expect(!has_binding());
+}
+
 void ObjectsThatNoWatchHasShownAreForgottenWithTheirTrigger() {
   SharedData c({});
   c.Play({.action = ShareAction::kCreate, .data = "blue"});
@@ -295,6 +313,7 @@ void RunShareExamples() {
   DataWaitsForAnHeirThatCannotTakeItOver();
   AnHeirSurvivesABriefRefusal();
   ABindingWaitsForALateWatch();
+  ABrokenWatchDelaysTheEndOfAccessByAtMostAMinute();
   ObjectsThatNoWatchHasShownAreForgottenWithTheirTrigger();
   ARejectedRequestDelaysNoDeletion();
   AHangingWebhookDelaysNoOtherRule();
