@@ -18,6 +18,7 @@ COPIES = {
     "docs/ci.md": r"OWNER/portcullis@v",
     "docs/deploy.md": r"image: registry\.example\.com/portcullis:",
     "docs/install.md": r"^portcullis ",
+    "docs/troubleshooting.md": r"^version: ",
 }
 
 

@@ -94,11 +94,10 @@ class Trial:
         if earlier:
             (self.cluster.work / "images/earlier").symlink_to(earlier.executable.resolve())
             self.tool.chart, values = (earlier.chart, values | {"image": "portcullis:earlier"})
-            self.tool.skips_hooks = True  # applied with kubectl, that chart's Job uninstalls it
         elif isinstance(self.tool, tools.RealApplication):
             self.tool.deploy(EXAMPLE)
         self.tool.deploy(values)
-        self.tool.chart, self.tool.skips_hooks = chart, False
+        self.tool.chart = chart
         self.create(
             "/apis/kyverno.io/v1/clusterpolicies",
             thing("ClusterPolicy", "settings", version="kyverno.io/v1", spec={"rules": [GENERATE]}),

@@ -3,6 +3,7 @@
 import dataclasses
 import os
 import pathlib
+import runpy
 import subprocess
 import sys
 import tarfile
@@ -17,7 +18,7 @@ import yaml
 from node import pods
 from node.real_cluster import RealCluster
 
-EARLIER_COMMIT = "8c449c8c"
+EARLIER_COMMIT: str = runpy.run_path(str(stage.ROOT / "tools/lint/selection.py"))["LAST_RELEASE"][:8]
 LIBRARY = pathlib.Path(os.environ.get("PORTCULLIS_CORPUS") or stage.CACHE / "corpus") / "kyverno-policies"
 # By name, with their folders. The first has a `deny` rule without `operations`, and the second a plain pattern.
 POLICIES = {

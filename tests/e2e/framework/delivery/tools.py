@@ -32,7 +32,6 @@ def identity(o: Object) -> tuple[str, str, str]:
 class Tool(abc.ABC):
     def __init__(self, cluster: WholeCluster, chart: pathlib.Path = CHART) -> None:
         self.cluster, self.chart = cluster, chart
-        self.skips_hooks = False  # only `helm template` heeds it
 
     @abc.abstractmethod
     def attempt(self, values: Object) -> str:
@@ -83,7 +82,6 @@ class AppliedTemplate(Tool):
                 "portcullis",
                 self.chart,
                 f"--values={self.write_values(values)}",
-                f"--no-hooks={self.skips_hooks}",
             )
         )
         status, _, errors = run(["kubectl", "apply", f"--filename={self.file}"], env=self.cluster.environment)
