@@ -102,12 +102,25 @@ class Browser(unit.Case):
             diagrams.nth(counts[url] - 1).wait_for()
 
 
+class Contents(unit.Case):
+    def test_the_notes_on_upstream_behaviour_are_left_out(self):
+        site = ROOT / "build/site"
+        self.assertTrue((ROOT / "docs/spec/README.md").exists())
+        self.assertFalse((site / "docs/spec").exists())
+        linking = [page for page in site.rglob("*.html") if re.search(r'href="([^"]*/)?spec/', page.read_text())]
+        self.assertEqual(linking, [])
+        self.assertIn("docs/spec/jmespath.md</code> in the repository", (site / "docs/CONTRIBUTING/index.html").read_text())
+
+
 class Links(unit.Case):
     def test_a_broken_link_fails_the_build(self):
         for name in ("mkdocs.yml", "tools/site/hooks.py"):
             self.write(name, (ROOT / name).read_text())
         self.write("README.md", "# Home\n")
-        for link, status in {"../README.md#home": 0, "../README.md#away": 1, "absent.md": 1, "../absent": 1}.items():
+        self.write("docs/spec/cel.md", "# CEL\n")
+        working = ("../README.md#home", "spec/cel.md#cel")
+        for link in (*working, "../README.md#away", "absent.md", "../absent", "spec/absent.md"):
+            status = int(link not in working)
             self.write("docs/README.md", f"# Index\n\n[A link]({link})\n")
             output = self.call(sys.executable, "-m", "mkdocs", "build", status=status)
             self.assertEqual(link in output, status == 1, output)

@@ -1,7 +1,7 @@
 """MkDocs hooks that make a site of Markdown that is written for GitHub.
 
 The site has the layout of the repository, so relative links work unchanged. It holds
-the README, docs/ and every file that those link to.
+the README, docs/ and every file that those link to, except docs/spec.
 """
 
 import functools
@@ -16,6 +16,7 @@ from mkdocs.utils import get_relative_url
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 LINK_PATH = re.compile(r"(?<=\]\()[\w./-]+(?=[#)])")
+LINK = re.compile(r"\[([^][]+)\]\(([\w./-]+)(?:#[\w-]*)?\)")
 LIST_MARKER = re.compile(r" *(?:[-*]|\d+\.) ")
 INLINE_CODE = re.compile(r"<code>[^<]*</code>(?!</pre>)")
 FLAG = re.compile(r"(?<=[> ])--?[a-z][a-z\d-]*")
@@ -29,6 +30,8 @@ LISTS = {
     "docs/reference/embedding.md",
 }
 INDEXES = {"docs/README.md", "docs/more-permissive.md"}
+# These notes on Kubernetes and Kyverno are for contributors. A user could take them for a description of Portcullis.
+LEFT_OUT = "docs/spec/"
 
 
 def target_of(page: str, link: str) -> str:
@@ -40,7 +43,8 @@ def target_of(page: str, link: str) -> str:
 def linked_pages(index: str, markdown: str) -> dict[str, str]:
     """Returns the titles, by path, of the pages that the first column of an index's tables links to."""
     first_cells = "".join(re.findall(r"^\|[^|]*", markdown, re.M)).replace("`", "")
-    return {target_of(index, link): title for title, link in re.findall(r"\[([^]]+)\]\(([^)#]+)\)", first_cells)}
+    pages = {target_of(index, link): title for title, link in re.findall(r"\[([^]]+)\]\(([^)#]+)\)", first_cells)}
+    return {path: title for path, title in pages.items() if not path.startswith(LEFT_OUT)}
 
 
 def subpages(path: str) -> dict[str, str]:
@@ -84,7 +88,7 @@ def on_files(files: Files, config: MkDocsConfig) -> Files:
     while pending:
         name = pending.pop()
         path = ROOT / name
-        if name in site.src_uris or name.startswith(("../", "/")):
+        if name in site.src_uris or name.startswith(("../", "/", LEFT_OUT)):
             continue
         if path.is_file():
             file = File(name, str(ROOT), config.site_dir, config.use_directory_urls)
@@ -119,8 +123,8 @@ def with_strict_lists(markdown: str) -> str:
 
 
 def search_settings(name: str) -> dict[str, bool | float]:
-    """Rank users' pages first, and exclude the notes on Kyverno's behaviour, which could be mistaken for ours."""
-    if name in INDEXES or name.startswith(("docs/spec/", "src/", "tests/")):
+    """Rank users' pages first, and exclude the indexes and the pages in the source tree."""
+    if name in INDEXES or name.startswith(("src/", "tests/")):
         return {"exclude": True}
     for_users = {"README.md", "SECURITY.md", "deploy/README.md"}.union(
         *(pages for heading, pages in sections().items() if heading != "Develop")
@@ -137,6 +141,12 @@ def on_page_markdown(markdown: str, page: Page, **_: object) -> str:
         is_directory = ((ROOT / name).parent / link[0]).is_dir()
         return os.path.join(link[0], "README.md") if is_directory else link[0]
 
+    def as_text_if_left_out(link: re.Match[str]) -> str:
+        target = target_of(name, link[2])
+        is_left_out = target.startswith(LEFT_OUT) and (ROOT / target).exists()  # MkDocs reports a broken link
+        return f"{link[1]} (`{target}` in the repository)" if is_left_out else link[0]
+
+    markdown = LINK.sub(as_text_if_left_out, markdown)
     return with_strict_lists(LINK_PATH.sub(with_readme, markdown))
 
 
