@@ -50,6 +50,29 @@ class Examples(Scenario):
         tested |= {one["metadata"]["name"] for one in documents(IMAGE_POLICIES)}
         self.assertEqual({one["metadata"]["name"] for one in policies}, tested)
 
+    def test_the_lists_of_an_exception_are_plain_strings_and_are_joined(self):
+        example = GUIDE / "no-capabilities"
+        (exception,) = documents([example / "exception.yaml"])
+
+        def passing(policy, *lists):
+            for number, spec in enumerate(lists):
+                metadata = exception["metadata"] | {"name": f"exception-{number}"}
+                self.write(f"{number}.yaml", exception | {"metadata": metadata, "spec": exception["spec"] | spec})
+            flags = " ".join(f"-e {number}.yaml" for number in range(len(lists)))
+            verdicts = self.verdicts(f"apply {policy} -r {example}/resources.yaml {flags}", 1)
+            self.assertLessEqual({result for _, _, result in verdicts}, {"pass", "fail"})
+            return {name for _, name, result in verdicts if result == "pass"}
+
+        policy = example / "policy.yaml"
+        self.assertEqual(passing(policy, {"images": ["postgres:*"]}), set())
+        other = {"images": ["other:1"], "allowedValues": ["SYS_ADMIN"]}
+        self.assertEqual(passing(policy, {}, other), {"allowed", "other-capability"})
+        (by_prefix,) = re.findall(
+            r"`(exceptions\.allowedImages\.exists.*?)`", (ROOT / "docs/exceptions.md").read_text()
+        )
+        self.write("by-prefix.yaml", policy.read_text().replace("c.image in exceptions.allowedImages", by_prefix))
+        self.assertEqual(passing("by-prefix.yaml", {"images": ["postgres:"]}), {"allowed", "other-image"})
+
     def test_the_image_policies_admit_only_signed_images(self):
         registry = self.enterContext(running_registry())
         host = self.enterContext(Front(registry, "tls")).address
