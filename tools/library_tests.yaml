@@ -309,7 +309,7 @@ src/cli/commands/test_*:
   tests: [cli/expected_results_test, cli/gaps_test, cli/policy_coverage_test, cli/test_test]
 src/cli/commands/webhook*:
   tests: [cli/webhook*]
-  e2e: [lockouts]
+  e2e: [local_webhook, lockouts]
 src/exe:
   tests: [cli/crash_test, cli/version_test]
   slow: [cli/serve_test, extra/package_test]
@@ -323,6 +323,7 @@ deploy:
   e2e: [chart, chart_operations, chart_values, deploy, install]
 docs:
   tests: [cli/docs_test, cli/help_test, cli/manual_test]
+  e2e: [local_webhook]
 examples:
   tests: [cli/docs_test, cli/manual_test, other/demo]
 fuzz:

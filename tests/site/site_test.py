@@ -109,7 +109,9 @@ class Contents(unit.Case):
         self.assertFalse((site / "docs/spec").exists())
         linking = [page for page in site.rglob("*.html") if re.search(r'href="([^"]*/)?spec/', page.read_text())]
         self.assertEqual(linking, [])
-        self.assertIn("docs/spec/jmespath.md</code> in the repository", (site / "docs/CONTRIBUTING/index.html").read_text())
+        self.assertIn(
+            "docs/spec/jmespath.md</code> in the repository", (site / "docs/CONTRIBUTING/index.html").read_text()
+        )
 
 
 class Links(unit.Case):

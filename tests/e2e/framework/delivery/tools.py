@@ -77,12 +77,7 @@ class AppliedTemplate(Tool):
 
     def attempt(self, values: Object) -> str:
         self.file.write_text(
-            self.cluster.helm(
-                "template",
-                "portcullis",
-                self.chart,
-                f"--values={self.write_values(values)}",
-            )
+            self.cluster.helm("template", "portcullis", self.chart, f"--values={self.write_values(values)}")
         )
         status, _, errors = run(["kubectl", "apply", f"--filename={self.file}"], env=self.cluster.environment)
         return errors if status else ""
