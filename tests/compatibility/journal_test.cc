@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -13,7 +14,9 @@
 #include "background/triggers/journal/journal.h"
 #include "background/triggers/journal/kept_triggers.h"
 #include "background/triggers/journal/recorded_request.h"
+#include "background/triggers/journal/write_pace.h"
 #include "background/triggers/model/checkpoint.h"
+#include "background/triggers/model/rule_task.h"
 #include "go/encoding.h"
 #include "input/files.h"
 #include "json/json.h"
@@ -165,8 +168,8 @@ class RecentJournal : public ReleasedJournal, public testing::WithParamInterface
   void SetUp() override { recording_ = Recording(GetParam()); }
 };
 INSTANTIATE_TEST_SUITE_P(Releases, RecentJournal,
-                         testing::Values("51595222", "8c449c8c", "dab00a1f", "a714e34b",
-                                         "0fccfecf"));
+                         testing::Values("51595222", "8c449c8c", "dab00a1f", "a714e34b", "0fccfecf",
+                                         "08a60ba9"));
 
 TEST_P(RecentJournal, CheckpointLosesNoField) {
   const std::string stored = Entries(std::vector{kCheckpointShard}).at("checkpoint");
@@ -204,6 +207,33 @@ TEST_P(RecentJournal, UnfinishedWorkIsRead) {
     const std::string written = kept->ToJson();
     ExpectFieldsKept(*json::Parse(text, arena_), *json::Parse(written, arena_));
   }
+}
+
+// If these bits changed their meaning, an upgrade could leave objects missing or replace a
+// password.
+TEST_F(ReleasedJournal, InterruptedRunsKeepTheirCauses) {
+  recording_ = Recording("08a60ba9");
+  std::map<std::string, std::set<unsigned>> causes;
+  for (const auto& [key, text] : Entries(kKeptShards)) {
+    const auto kept = KeptTrigger::Parse(text);
+    ASSERT_TRUE(kept.ok()) << key;
+    causes[kept->trigger.name].insert(kept->causes);
+  }
+  EXPECT_TRUE(causes["created"].contains(kResync | kCreated | kUnfinished));
+  EXPECT_TRUE(causes["updated"].contains(kUpdateRecorded | kUnfinished | kValuesReplaced));
+}
+
+// During an upgrade, old and new replicas count each other by these annotations. Other names would
+// also stay on the Secrets for ever. tests/simulation/journal_examples.cc tests the counting.
+TEST_F(ReleasedJournal, WritersKeepTheNamesOfTheirAnnotations) {
+  recording_ = Recording("08a60ba9");
+  std::set<std::string> names = {"portcullis/journal"};
+  for (int draw = 0; draw < 10'000; ++draw) names.insert(DrawStampName());
+  const doc::Value annotations = FieldAt(recording_, {"annotations", "4"});
+  ASSERT_TRUE(annotations.is_map());
+  EXPECT_GT(annotations.as_map().size(), 1U);
+  for (const auto& [name, value] : annotations.as_map())
+    EXPECT_TRUE(names.contains(std::string(name.as_string()))) << name.as_string();
 }
 
 TEST_F(ReleasedJournal, BacklogIsRead) {

@@ -28,6 +28,7 @@ SAMPLED = {
     "test_released_plan-8c449c8c",
     "test_released_plan-dab00a1f",
     "test_released_plan-0fccfecf",
+    "test_released_plan-08a60ba9",
     # Reports
     "test_results_of_admission_go_with_their_scope",
     "test_reports_are_written_once",

@@ -28,7 +28,7 @@ KYVERNO, CHART = Kyverno(), stage.ROOT / "deploy/chart"
 # The plans of earlier releases, oldest first. Each directory has only the files that differ from those of the plans before it.
 RELEASED = [
     stage.ROOT / "tests/data/compatibility" / f"plan-{commit}"
-    for commit in ("383f24eb", "44ec7724", "db249e9d", "51595222", "8c449c8c", "dab00a1f", "0fccfecf")
+    for commit in ("383f24eb", "44ec7724", "db249e9d", "51595222", "8c449c8c", "dab00a1f", "0fccfecf", "08a60ba9")
 ]
 POLICY = classic("team", match={"kinds": ["Ingress"]})
 DEFINITION = thing("CustomResourceDefinition", "clusterpolicies.kyverno.io", version="apiextensions.k8s.io/v1")
