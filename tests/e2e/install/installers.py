@@ -10,6 +10,7 @@ import pathlib
 import re
 import sys
 import time
+from collections.abc import Callable, Iterable
 
 sys.path[0] = str(pathlib.Path(__file__).resolve().parents[1])
 import stage
@@ -108,8 +109,8 @@ class Trial:
         self.check_enforcement("after the installation")
 
     def upgrade_during_an_emergency(self) -> None:
-        def reports(metric: str) -> bool:
-            return any(
+        def reports(metric: str, replicas: Callable[[Iterable[object]], bool] = any) -> bool:
+            return replicas(
                 re.search(rf"^portcullis_{metric} 1$", pod.get("/metrics")[1], re.M) for pod in self.cluster.replicas()
             )
 
@@ -119,7 +120,8 @@ class Trial:
         self.cluster.call(
             "PATCH", f"{LEASES}/portcullis", {"metadata": {"annotations": {"portcullis/controllers": "off"}}}
         )
-        self.cluster.require("the pause", lambda: reports("controller_paused"))
+        # The webhook's Pod can notice the pause before the Pod that runs the controllers does.
+        self.cluster.require("the pause", lambda: reports("controller_paused", all))
         self.create("/api/v1/namespaces", thing("Namespace", "team-a"))
         self.cluster.require("the journal's entry", is_waiting)
         follow_manual(self.cluster, "Emergency stop")
