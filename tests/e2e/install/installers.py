@@ -10,6 +10,7 @@ import pathlib
 import re
 import sys
 import time
+from collections.abc import Callable, Iterable
 
 sys.path[0] = str(pathlib.Path(__file__).resolve().parents[1])
 import stage
@@ -94,11 +95,10 @@ class Trial:
         if earlier:
             (self.cluster.work / "images/earlier").symlink_to(earlier.executable.resolve())
             self.tool.chart, values = (earlier.chart, values | {"image": "portcullis:earlier"})
-            self.tool.skips_hooks = True  # applied with kubectl, that chart's Job uninstalls it
         elif isinstance(self.tool, tools.RealApplication):
             self.tool.deploy(EXAMPLE)
         self.tool.deploy(values)
-        self.tool.chart, self.tool.skips_hooks = chart, False
+        self.tool.chart = chart
         self.create(
             "/apis/kyverno.io/v1/clusterpolicies",
             thing("ClusterPolicy", "settings", version="kyverno.io/v1", spec={"rules": [GENERATE]}),
@@ -109,8 +109,8 @@ class Trial:
         self.check_enforcement("after the installation")
 
     def upgrade_during_an_emergency(self) -> None:
-        def reports(metric: str) -> bool:
-            return any(
+        def reports(metric: str, replicas: Callable[[Iterable[object]], bool] = any) -> bool:
+            return replicas(
                 re.search(rf"^portcullis_{metric} 1$", pod.get("/metrics")[1], re.M) for pod in self.cluster.replicas()
             )
 
@@ -120,7 +120,8 @@ class Trial:
         self.cluster.call(
             "PATCH", f"{LEASES}/portcullis", {"metadata": {"annotations": {"portcullis/controllers": "off"}}}
         )
-        self.cluster.require("the pause", lambda: reports("controller_paused"))
+        # The webhook's Pod can notice the pause before the Pod that runs the controllers does.
+        self.cluster.require("the pause", lambda: reports("controller_paused", all))
         self.create("/api/v1/namespaces", thing("Namespace", "team-a"))
         self.cluster.require("the journal's entry", is_waiting)
         follow_manual(self.cluster, "Emergency stop")

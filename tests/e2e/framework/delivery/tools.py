@@ -32,7 +32,6 @@ def identity(o: Object) -> tuple[str, str, str]:
 class Tool(abc.ABC):
     def __init__(self, cluster: WholeCluster, chart: pathlib.Path = CHART) -> None:
         self.cluster, self.chart = cluster, chart
-        self.skips_hooks = False  # only `helm template` heeds it
 
     @abc.abstractmethod
     def attempt(self, values: Object) -> str:
@@ -78,13 +77,7 @@ class AppliedTemplate(Tool):
 
     def attempt(self, values: Object) -> str:
         self.file.write_text(
-            self.cluster.helm(
-                "template",
-                "portcullis",
-                self.chart,
-                f"--values={self.write_values(values)}",
-                f"--no-hooks={self.skips_hooks}",
-            )
+            self.cluster.helm("template", "portcullis", self.chart, f"--values={self.write_values(values)}")
         )
         status, _, errors = run(["kubectl", "apply", f"--filename={self.file}"], env=self.cluster.environment)
         return errors if status else ""
