@@ -149,6 +149,9 @@ std::string_view Causes::OfHeldDeletion(std::string_view rule, const Value& obje
     // The loss of its source does not end that hold.
     if (ending.kind == kSource && life.is_edited && model_.FormOf(rule) == Form::kOperations)
       return "an edit that the rule keeps";
+    if (ending.kind == kTriggerDeleted && model_.FormOf(rule) == Form::kCel && life.is_edited &&
+        excuses_.HasNewLeaderBetween(LastWorking(ending.time), ending.time))
+      return "its update was held, and the new leader had not run its rule";
     if (ending.kind == kPolicy && life.is_edited && model_.HasPolicy(PolicyOf(object)) &&
         endings.front().time + kGracePeriod <= ending.time)
       return "it has outlived its policy";

@@ -60,7 +60,10 @@ class Excuses {
     return Has({kNewLeader}, deleted, now);
   }
 
-  bool HasNewLeaderSince(std::uint64_t time) const { return Has({kNewLeader}, time, UINT64_MAX); }
+  bool HasNewLeaderBetween(std::uint64_t from, std::uint64_t to) const {
+    return Has({kNewLeader}, from, to);
+  }
+  bool HasNewLeaderSince(std::uint64_t time) const { return HasNewLeaderBetween(time, UINT64_MAX); }
 
   // Whether a new leader may have read a checkpoint that was current from `from` to `to`. If that
   // says that marks are not stored yet, nothing shows what was held, as after a lost journal.

@@ -236,6 +236,16 @@ void AClassicRuleHoldsTwoCausesInOnePause(PromiseCluster& c) {
   Expect(StaysHeld(c) != c.kind().is_cel);
 }
 
+void ANewLeaderTakesAHeldUpdateForAHeldDeletion(PromiseCluster& c) {
+  GenerateForA(c, {.value = RuleText::Random()});
+  c.Edit("configmaps/shop/made-a", R"({"data":{"v":"edited"}})");
+  c.SetPaused(true);
+  c.Restart();
+  c.RemoveTrigger("a");
+  c.SetPaused(false);
+  Expect(StaysHeld(c) == c.kind().is_cel);
+}
+
 void AnEmptySelectorHoldsWhatIsOlderThanTheLeader(PromiseCluster& c) {
   GenerateForA(c, {.has_empty_selector = true});
   c.AddTrigger("updated");
@@ -261,7 +271,8 @@ void RunHoldPromises() {
         ANewLeaderHoldsWhatARecreatedPolicyLeaves, ALeaderThatStartsInAPauseHoldsAClone,
         ADeletionThatTheWatchHasLostIsHeld, ADeletionWithoutSynchronizeIsNotMadeUpFor,
         ARenamedPolicyHoldsWhatTheOldOneOrphaned, AGeneratingPolicyHoldsAnObjectFromABackup,
-        AnObjectThatOutlivedItsPolicyIsHeld, AClassicRuleHoldsTwoCausesInOnePause})
+        AnObjectThatOutlivedItsPolicyIsHeld, AClassicRuleHoldsTwoCausesInOnePause,
+        ANewLeaderTakesAHeldUpdateForAHeldDeletion})
     TryPromise(example, deleting, predicts);
   for (const auto example :
        {AnExemptUserHoldsTheDeletionsOfTriggers, AnExemptUserHoldsTheDeletionOfAClassicClone})
