@@ -141,6 +141,19 @@ void DataGoesWithAnHeirWhileItsWatchIsSilent() {
   Expect(c.HasReplaced(before));
 }
 
+void DataGoesWithAnHeirThatIsDeletedDuringTheHandover() {
+  for (std::uint64_t gap = 0; gap <= 100; gap += 10) {
+    SharedData c({});
+    const std::string heir = c.Add();
+    const std::string owner = c.Add();
+    const Names before = c.Uids();
+    c.Remove(owner, gap);
+    c.Remove(heir, kPromptMilliseconds);
+    c.Add();
+    Expect(c.HasReplaced(before));
+  }
+}
+
 void AWorkloadWithoutARequestInheritsOnlyIrreplaceableData() {
   SharedData c({.is_cel = true, .reads_requester = true, .follows_kyverno = true});
   const Names before = c.Uids();
@@ -307,6 +320,7 @@ void RunShareExamples() {
   AWorkloadThatHasWaitedForAMinuteKeepsTheData();
   AVisitorGivesTheDataBackWhileItsWatchIsSilent();
   DataGoesWithAnHeirWhileItsWatchIsSilent();
+  DataGoesWithAnHeirThatIsDeletedDuringTheHandover();
   AWorkloadWithoutARequestInheritsOnlyIrreplaceableData();
   DataThatMovesToAnotherPolicySurvivesItsOwner();
   UnsharedDataGoesInTheMiddleOfASplit();

@@ -278,6 +278,11 @@ void TriggerQueue::OnRunEnded(const TriggerJob& run, const controllers::WorkQueu
     // replaces.
     if (run.tasks[number].is_request_inherited && outcome.has_taken_over)
       Add(run.uid, run.trigger, {item.rule, kInherits});
+    // An heir that was deleted during the run has missed the object that must go with it.
+    for (const auto& [object, heir] : outcome.handed_over) {
+      if (IsShownAsDeleted(heir))
+        Add(heir, run.tasks[number].facts.at(object).heir->trigger, {item.rule, kTriggerChanged});
+    }
     if (!outcome.why_discarded.empty()) {
       NoteDiscarded(env_, item.rule->id, run.trigger, run.uid, outcome.why_discarded);
       Release(item);
