@@ -177,9 +177,12 @@ void NoteEmptyLimits(const Value& part, doc::Path& path, std::vector<base::Error
     const bool is_empty =
         child.is_null() || ((child.is_list() || child.is_map()) && child.size() == 0);
     if (is_empty && std::ranges::count(kLimits, key) != 0) {
+      const bool is_false =
+          key == "any" && child.is_list() && path[path.size() - 2].key == "conditions";
       out.emplace_back(base::ErrorCode::kRequired,
-                       "it is empty, which counts as absent: it does not limit what the exception "
-                       "exempts",
+                       is_false ? "it is empty, so it is false: the exception exempts nothing"
+                                : "it is empty, which counts as absent: it does not limit what "
+                                  "the exception exempts",
                        doc::RenderPath(path));
       out.back().hint = "list what is exempt, or delete the exception if nothing is";
     }

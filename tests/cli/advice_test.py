@@ -106,6 +106,17 @@ class Advice(Scenario):
         self.cli("check --strict p.yaml", 0)
         self.assertEqual(self.denied(), ["bank"])
 
+    def test_an_empty_any_is_false(self) -> None:
+        one = classic_exception("e", "pinned")
+        for conditions, warning, denied in (
+            ({"any": []}, "conditions.any: it is empty, so it is false", ["bank", "shop"]),
+            ({"any": None}, "conditions.any: it is empty, which counts as absent", ["bank"]),
+            ({"all": []}, "conditions.all: it is empty, which counts as absent", ["bank"]),
+        ):
+            self.write("p.yaml", PINNED, one | {"spec": one["spec"] | {"conditions": conditions}})
+            self.cli("check --strict p.yaml", 1, warning)
+            self.assertEqual(self.denied(), denied)
+
     def test_a_lookup_of_a_kind(self) -> None:
         def frozen(resource: str) -> Object:
             return validating("p", f"!has(resource.Get('v1', '{resource}', object.metadata.namespace, 'freeze').data)")

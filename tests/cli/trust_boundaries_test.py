@@ -87,3 +87,16 @@ class Outages(Scenario):
                 with self.subTest(form=form, kind=policy["kind"]):
                     self.assertTrue(self.is_denied(policy))
                     self.assertFalse(self.is_denied(with_spec(policy, failurePolicy="Ignore")))
+
+
+class UsersText(Scenario):
+    def test_only_an_expression_compares_a_users_text_literally(self):
+        owner, team = "request.object.metadata.annotations.owner", "request.object.metadata.labels.team"
+        pattern = {"pattern": {"metadata": {"labels": {"team": "{{ " + owner + " }}"}}}}
+        differs = {"key": f"{{{{ {owner} == {team} }}}}", "operator": "Equals", "value": False}
+        for text in ("blue", "red", "*", "!red", "red | blue"):
+            self.write("r.yaml", with_metadata(PODS[0], labels={"team": "blue"}, annotations={"owner": text}))
+            self.write("p.yaml", classic("p", validate=pattern))
+            self.cli("apply p.yaml -r r.yaml", int(text == "red"))
+            self.write("p.yaml", classic("p", validate={"deny": {"conditions": {"all": [differs]}}}))
+            self.cli("apply p.yaml -r r.yaml", int(text != "blue"))

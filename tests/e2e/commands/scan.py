@@ -176,6 +176,7 @@ def test_exceptions():
     run("scan -n a", 0, "from all namespaces")
     run("scan -n a --exception-namespace b", 1)
     run("scan good.yaml -n a", 1)
+    run("scan good.yaml --cluster-policies -n a", 0, "from all namespaces")
 
 
 def test_failed_reads():
