@@ -124,6 +124,15 @@ bool Causes::MayBeKeptForOtherRule(const Value& password, const Life& life) cons
          edit != last_edits_.end() && edit->second >= life.began;
 }
 
+bool Causes::WasMadeWithoutSynchronize(std::string_view rule, const Value& object,
+                                       const Life& life) const {
+  const auto deleted = deleted_triggers_.find(TriggerUidOf(object));
+  const auto earlier_switches = std::ranges::count_if(
+      switches_, [&](const auto& one) { return one.first == rule && one.second <= life.began; });
+  return deleted != deleted_triggers_.end() && deleted->second <= life.began &&
+         earlier_switches % 2 == 1;
+}
+
 std::string_view Causes::OfHeldUpdate(std::string_view rule, const Value& trigger,
                                       const Value& object, const Life& life) const {
   if (life.is_edited && (rule == "password" || model_.FormOf(rule) == Form::kOperations))
@@ -191,6 +200,8 @@ std::string_view Causes::OfUnclaimed(std::string_view rule, const Value& trigger
     return "its rule keeps it";
   if (rule == "password" && MayBeKeptForOtherRule(object, life))
     return "its rule was edited, and a manual change keeps other rules from taking it over";
+  if (WasMadeWithoutSynchronize(rule, object, life))
+    return "a late request has generated it while its rule did not synchronize";
   const std::vector<Ending> endings = EndingsOf(rule, object, life);
   const bool was_removed =
       !has_policy || std::ranges::count(endings, Ending::Kind::kPolicy, &Ending::kind) != 0;

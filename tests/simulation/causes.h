@@ -70,6 +70,9 @@ class Causes {
     return rule == "password" && (model_.settings().excludes_user || life.is_taken_over);
   }
   bool MayBeUnseen(const Ending& ending) const;
+  // Whether the object was created after its trigger had gone, and while `synchronize` was off.
+  bool WasMadeWithoutSynchronize(std::string_view rule, const Value& object,
+                                 const Life& life) const;
   // Whether a password may stay after its trigger because its policy was edited, another rule can
   // generate Secrets, and a user's change keeps that rule from taking the password over.
   bool MayBeKeptForOtherRule(const Value& password, const Life& life) const;
