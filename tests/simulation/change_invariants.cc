@@ -149,6 +149,10 @@ class ChangeJudge {
     const Value& object = write.before;
     if (PolicyOf(object) == kRivalPolicy) return;
     const App& trigger = apps_.at(TriggerUidOf(object));
+    if (trigger.deleted == 0 && HasFailingSuccessor(write)) {
+      lost_.emplace(trigger.ns, RuleOf(object));
+      return;
+    }
     if (trigger.deleted == 0)
       return verdict.Break(12, write.Key() + " is deleted, although its trigger still wants it");
     const ChangeActor::Period change = actor_.LastChangeOf(RuleOf(object));
@@ -183,6 +187,17 @@ class ChangeJudge {
         !verdict.Recognise(KnownOutcome::kBindingAfterSplit,
                            has_gone_before && std::ranges::all_of(wanting, is_older)))
       verdict.Break(12, write.Key() + " is deleted, although another trigger still wants it");
+  }
+
+  // The binding has moved to another policy, and calls have failed throughout its grace period.
+  bool HasFailingSuccessor(const Write& deletion) {
+    const Value& object = deletion.before;
+    const std::uint64_t grace_began = deletion.time - kGracePeriod;
+    return verdict.Recognise(KnownOutcome::kBindingOfFailingSuccessor,
+                             object.StringAt("kind") == "RoleBinding" &&
+                                 PolicyOf(object) != actor_.PolicyFor(RuleOf(object)).name &&
+                                 actor_.LastChangeOf(RuleOf(object)).from <= grace_began &&
+                                 excuses_.HasFailedCallsThroughout(grace_began, deletion.time));
   }
 
   // Under the prediction, a tenant's rule overwrites what a removed rule has left without a

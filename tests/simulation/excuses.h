@@ -153,6 +153,12 @@ class Excuses {
   bool HasFailedCallNear(std::uint64_t time) const {
     return Has({kFailedCall}, time - kUnderWay, time + kUntilRetried);
   }
+  // Whether each third of that time has had a failed call.
+  bool HasFailedCallsThroughout(std::uint64_t from, std::uint64_t to) const {
+    const std::uint64_t third = (to - from) / 3;
+    return Has({kFailedCall}, from, from + third) && Has({kFailedCall}, from + third, to - third) &&
+           Has({kFailedCall}, to - third, to);
+  }
   bool HasCrashSince(std::uint64_t time) const { return Has({kCrash}, time, UINT64_MAX); }
 
   // Whether any fault or change of leader has come shortly before `from`, or before `to` has passed

@@ -24,16 +24,17 @@ enum class KnownOutcome : std::uint8_t {
   kRefusedReplacement,
   kLeftoverForTenant,
   kUnansweredSlowCreation,
+  kBindingOfFailingSuccessor,
   kCount
 };
 
 inline constexpr std::array<std::string_view, static_cast<std::size_t>(KnownOutcome::kCount)>
-    kKnownOutcomeNames = {"brief-takeover",          "failing-policy-delays-deletion",
-                          "lookalike-annotation",    "mutation-runs-thrice",
-                          "binding-without-request", "throttled-revocation",
-                          "binding-of-deleted-heir", "binding-after-split",
-                          "refused-replacement",     "leftover-for-tenant",
-                          "unanswered-slow-creation"};
+    kKnownOutcomeNames = {"brief-takeover",           "failing-policy-delays-deletion",
+                          "lookalike-annotation",     "mutation-runs-thrice",
+                          "binding-without-request",  "throttled-revocation",
+                          "binding-of-deleted-heir",  "binding-after-split",
+                          "refused-replacement",      "leftover-for-tenant",
+                          "unanswered-slow-creation", "binding-of-failing-successor"};
 
 // A known outcome that becomes common is a new fault.
 inline bool IsTooFrequent(std::uint64_t seeds_with_outcome, std::uint64_t all_seeds) {
