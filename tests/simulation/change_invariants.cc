@@ -184,6 +184,8 @@ class ChangeJudge {
                        is_in_split && is_binding) &&
         !verdict.Allow("deleted at once: it left its policy before the new one was applied",
                        is_in_split && was_removed_first) &&
+        !verdict.Recognise(KnownOutcome::kBindingOfFailingHeir,
+                           is_binding && HaveCallsFailedSinceChange(change, write.time)) &&
         !verdict.Recognise(KnownOutcome::kBindingAfterSplit,
                            has_gone_before && std::ranges::all_of(wanting, is_older)))
       verdict.Break(12, write.Key() + " is deleted, although another trigger still wants it");
@@ -198,6 +200,11 @@ class ChangeJudge {
                                  PolicyOf(object) != actor_.PolicyFor(RuleOf(object)).name &&
                                  actor_.LastChangeOf(RuleOf(object)).from <= grace_began &&
                                  excuses_.HasFailedCallsThroughout(grace_began, deletion.time));
+  }
+
+  bool HaveCallsFailedSinceChange(const ChangeActor::Period& change, std::uint64_t now) const {
+    return change.from < now && now < change.from + kGracePeriod &&
+           excuses_.HasFailedCallsThroughout(change.from, now);
   }
 
   // Under the prediction, a tenant's rule overwrites what a removed rule has left without a

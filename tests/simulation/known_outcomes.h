@@ -25,6 +25,7 @@ enum class KnownOutcome : std::uint8_t {
   kLeftoverForTenant,
   kUnansweredSlowCreation,
   kBindingOfFailingSuccessor,
+  kBindingOfFailingHeir,
   kCount
 };
 
@@ -34,7 +35,8 @@ inline constexpr std::array<std::string_view, static_cast<std::size_t>(KnownOutc
                           "binding-without-request",  "throttled-revocation",
                           "binding-of-deleted-heir",  "binding-after-split",
                           "refused-replacement",      "leftover-for-tenant",
-                          "unanswered-slow-creation", "binding-of-failing-successor"};
+                          "unanswered-slow-creation", "binding-of-failing-successor",
+                          "binding-of-failing-heir"};
 
 // A known outcome that becomes common is a new fault.
 inline bool IsTooFrequent(std::uint64_t seeds_with_outcome, std::uint64_t all_seeds) {
