@@ -74,16 +74,15 @@ class Excuses {
   // Whether the leader may not have seen a change at `time`, or may have lost it before it could
   // act on it at `due`.
   bool MayMiss(std::uint64_t time, std::uint64_t due) const {
-    return MayLackLeader(time) || Has({kFailedCall, kCrash, kRestart, kExpiredHistory, kNewLeader},
-                                      time - kUntilRetried, due + kUntilRetried);
+    return MayLackLeader(time) || IsStuckUntilStop(time, due) ||
+           Has({kFailedCall, kCrash, kRestart, kExpiredHistory, kNewLeader}, time - kUntilRetried,
+               due + kUntilRetried);
   }
 
   // Whether the leader may not have seen somebody delete an object that was created at `created`. A
   // successor then looks like somebody else's object, so the rule refuses it.
   bool MayMissDeletion(std::uint64_t created, std::uint64_t time, std::uint64_t due) const {
-    // A call that a silent connection has swallowed is repeated only after this timeout.
-    constexpr std::uint64_t kUntilTimedOut = 17'000;
-    if (Has({kSwallowedCall}, time, due + kUnderWay)) due += kUntilTimedOut;
+    if (IsStuckUntilStop(time, due)) return true;
     return (MayMiss(time, due) || IsCutOffAt(time)) &&
            Has({kFailedCall, kCrash, kRestart, kExpiredHistory}, created - kUnderWay,
                due + kUntilRetried);
@@ -212,6 +211,17 @@ class Excuses {
 
   // A late watch, or one that starts again after a failure.
   static constexpr std::uint64_t kUntilRetried = 6000;
+
+  // Whether the job for a change at `time`, which was `due`, may have waited for a call that a
+  // silent connection had swallowed, and a replica has stopped before that call could be repeated.
+  bool IsStuckUntilStop(std::uint64_t time, std::uint64_t due) const {
+    constexpr std::uint64_t kUntilTimedOut = 17'000;
+    return std::ranges::any_of(observations_.disruptions, [&](const Disruption& call) {
+      return call.kind == kSwallowedCall && call.time <= due + kUnderWay &&
+             Has({kCrash, kRestart}, std::max(time, call.time),
+                 call.time + kUntilTimedOut + kUntilRetried);
+    });
+  }
 
   bool MayLackLeader(std::uint64_t time) const {
     constexpr std::uint64_t kUntilLeaseExpires = 20'000;
