@@ -154,6 +154,20 @@ void DataGoesWithAnHeirThatIsDeletedDuringTheHandover() {
   }
 }
 
+// The rule learns of both workloads from their recorded requests.
+void DataWaitsWhileTheWatchOfItsTriggersFails() {
+  SharedData c({.reads_requester = true});
+  c.ThrottleLists("deployments", 10 * kResyncPeriod);
+  c.ExpireHistory();
+  c.RunFor(kPromptMilliseconds);
+  const std::string heir = c.Add();
+  const Names before = c.Uids();
+  c.Remove(c.Add(4 * kResyncPeriod), 10 * kResyncPeriod);
+  Expect(before.size() == 2 && c.Uids() == before);
+  c.Remove(heir);
+  Expect(c.Uids().empty());
+}
+
 void AWorkloadWithoutARequestInheritsOnlyIrreplaceableData() {
   SharedData c({.is_cel = true, .reads_requester = true, .follows_kyverno = true});
   const Names before = c.Uids();
@@ -321,6 +335,7 @@ void RunShareExamples() {
   AVisitorGivesTheDataBackWhileItsWatchIsSilent();
   DataGoesWithAnHeirWhileItsWatchIsSilent();
   DataGoesWithAnHeirThatIsDeletedDuringTheHandover();
+  DataWaitsWhileTheWatchOfItsTriggersFails();
   AWorkloadWithoutARequestInheritsOnlyIrreplaceableData();
   DataThatMovesToAnotherPolicySurvivesItsOwner();
   UnsharedDataGoesInTheMiddleOfASplit();

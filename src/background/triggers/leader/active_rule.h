@@ -123,10 +123,12 @@ struct ActiveRule {
   }
   // Returns true if the loaded version of the rule has been queued for all its triggers.
   bool IsSwept() const { return digest == rule->digest && swept.size() == resources.size(); }
-  // Works like IsSwept, but does not wait for a kind that the API server will not let us list.
+  // Works like IsSwept, but does not wait for a kind that the API server will not let us list. It
+  // is also false while a watch is interrupted.
   bool HasListedTriggers(const TriggerWatches& triggers) const {
     return digest == rule->digest && std::ranges::all_of(resources, [&](const auto& item) {
-             return swept.contains(item.first) || triggers.IsListRefused(item.first);
+             return (swept.contains(item.first) && !triggers.IsInterrupted(item.first)) ||
+                    triggers.IsListRefused(item.first);
            });
   }
 };

@@ -467,7 +467,10 @@ void GeneratedObjects::OnAppeared(const ObjectRef& ref, const Seen& after, const
         env_.own_writes.Contains(ref.Key(), after.created.version).value_or(after.is_by_controller);
     if (former->is_paired() && stays_paired) known->pairing = PairingState::kPaired;
     known->is_unknown_to_kyverno = former->is_unknown_to_kyverno;
-    if (former->is_paired()) NoteTaken(before->owner, after.owner, *known);
+    // Two deleted triggers must not hand the object back and forth.
+    const bool is_handed_on =
+        before->owner.rule == after.owner.rule && callbacks_.is_gone(before->owner);
+    if (former->is_paired() && !is_handed_on) NoteTaken(before->owner, after.owner, *known);
     if (!known->synced.is_known()) known->synced = former->synced;
     callbacks_.moved(before->owner, after.owner, after.uid);
   }

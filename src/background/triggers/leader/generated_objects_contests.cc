@@ -36,7 +36,9 @@ void GeneratedObjects::NoteTaken(const Owner& from, const Owner& to, const Downs
     // Without the trigger's request, the rule could not write the object for it. A binding would go
     // on naming the users of the trigger that has handed it back.
     const bool lacks_request = DependsOnRequest(*rule) && states_.Of(heir).request.empty();
-    if (heir == to || callbacks_.is_gone(heir) || (lacks_request && !is_irreplaceable)) continue;
+    // The watch may not have shown a new trigger yet, so data does not rely on it.
+    const bool is_gone = (has_new_rule || !is_irreplaceable) && callbacks_.is_gone(heir);
+    if (heir == to || is_gone || (lacks_request && !is_irreplaceable)) continue;
     Contest(heir, key, is_irreplaceable);
     // A new rule may not want the object for this trigger. And a running job may have read the
     // object before it was taken, so that it would withdraw the heir.

@@ -526,7 +526,9 @@ void TriggerController::Tidy() {
     const auto state = rules_.find(owner.rule);
     return state == rules_.end() ||
            state->second->followed.size() != state->second->resources.size() ||
-           triggers_.Find(owner.trigger_uid) != nullptr;
+           triggers_.Find(owner.trigger_uid) != nullptr ||
+           std::ranges::any_of(state->second->followed,
+                               std::bind_front(&TriggerWatches::IsInterrupted, &triggers_));
   };
   generated_.Retain(
       [&](const Owner& owner) { return rules_.contains(owner.rule) && may_exist(owner); });

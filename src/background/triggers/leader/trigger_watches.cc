@@ -105,6 +105,12 @@ bool TriggerWatches::IsListRefused(const std::string& path) const {
   return CannotList(path) && IsAnyOf(watched_.at(path).informer->problem_status(), 403, 404);
 }
 
+bool TriggerWatches::IsInterrupted(const std::string& path) const {
+  if (!watched_.contains(path)) return false;
+  const Informer& informer = *watched_.at(path).informer;
+  return !informer.problem().empty() && !IsAnyOf(informer.problem_status(), 403, 404);
+}
+
 void TriggerWatches::ForEach(
     const std::string& path,
     const std::function<void(const ObjectRef&, const Trigger&)>& visit) const {

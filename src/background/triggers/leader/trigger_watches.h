@@ -79,6 +79,9 @@ class TriggerWatches {
   bool CannotList(const std::string& path) const;
   // Returns whether that is because the list is forbidden, or the resource is not served.
   bool IsListRefused(const std::string& path) const;
+  // Returns whether the watch is cut off by an error that is expected to pass, so that it may lack
+  // new objects.
+  bool IsInterrupted(const std::string& path) const;
   // Visits each object of the resource, which must be watched.
   void ForEach(const std::string& path,
                const std::function<void(const ObjectRef&, const Trigger&)>& visit) const;
