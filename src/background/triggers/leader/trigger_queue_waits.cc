@@ -235,7 +235,7 @@ void TriggerQueue::ResumeDeletions() {
       // The running job has begun without this result, so the check is repeated after it.
       deletion.is_over = obstacle.empty() && !work_.at(uid).is_running;
       has_waits = has_waits || !deletion.is_over;
-      if (!item.awaits_jobs) continue;
+      if (!item.awaits_jobs && (!item.awaits_heirs || item.failures.since)) continue;
       item.problem = obstacle.empty() ? ""
                                       : "the deletion of " + deletion.object.ref.Describe() +
                                             " waits for " + obstacle;

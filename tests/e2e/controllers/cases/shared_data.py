@@ -5,6 +5,7 @@ import itertools
 from framework.objects import thing
 from stage import check
 
+from controllers.cases.changed_policies import edit
 from controllers.cases.common import LABEL, becomes, listed_items, rule_policy, settle, start, stop, stored, uid_of
 from controllers.cases.irreplaceable import is_alive
 
@@ -37,6 +38,9 @@ def test_a_rollout_keeps_a_shared_claim(site, ns):
     site.enact(storage(ns, ["Deployment"], annotations={"by": "{{request.userInfo.username}}"}))
     site.put(blue)
     becomes("the claim is generated", lambda: is_alive(site, claim), True)
+    settle(replica)
+    # The claim is now older than its rule, so its deletion also starts a search among older triggers.
+    edit(site, storage(ns, ["Deployment"], annotations={"creator": "{{request.userInfo.username}}"}))
     settle(replica)
     before = uid_of(site, claim)
     # The first read is the webhook's. After it, the leader cannot tell whether the request was accepted.
