@@ -79,8 +79,12 @@ class AppliedTemplate(Tool):
         self.file.write_text(
             self.cluster.helm("template", "portcullis", self.chart, f"--values={self.write_values(values)}")
         )
-        status, _, errors = run(["kubectl", "apply", f"--filename={self.file}"], env=self.cluster.environment)
-        return errors if status else ""
+        # A Pod that starts at once can create the Lease between kubectl's read and its creation.
+        for _ in range(2):
+            status, _, errors = run(["kubectl", "apply", f"--filename={self.file}"], env=self.cluster.environment)
+            if status == 0:
+                return ""
+        return errors
 
     def uninstall(self) -> None:
         self.cluster.run(stage.BINARY, "webhooks", "remove", f"--kubeconfig={self.cluster.environment['KUBECONFIG']}")
