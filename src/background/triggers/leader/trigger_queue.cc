@@ -418,11 +418,11 @@ bool TriggerQueue::OnUnfinished(const TriggerJob& run, std::size_t number, Item&
       if (outcome.vanished.contains(former.uid)) former.uid.clear();
     }
   }
-  // After a transient error, the object may exist all the same. The request is therefore stored
-  // now, because a rule that later replaces this one needs it to take the object over.
+  // Some objects may exist although the run has failed. The request is therefore stored now,
+  // because a rule that later replaces this one needs it to take them over.
   const bool may_have_written =
       outcome.has_written || !outcome.maybe_created.empty() || !outcome.maybe_updated.empty();
-  if (is_transient && may_have_written && !run.uid.empty() && DependsOnRequest(rule)) {
+  if (may_have_written && !run.uid.empty() && DependsOnRequest(rule)) {
     const std::string origin = OriginOf(task.request, rule);
     if (!origin.empty()) parts_.store.SetRequest({rule.id, run.uid}, origin, [] {});
   }
