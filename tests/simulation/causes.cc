@@ -116,12 +116,10 @@ bool Causes::MayBeUnseen(const Ending& ending) const {
       AfterWorking(ending.time, ending.trigger_uid.empty() ? kGracePeriod : 0));
 }
 
-bool Causes::MayBeKeptForOtherRule(const Value& password, const Life& life) const {
-  const auto edit = last_edits_.find(PolicyOf(password));
-  const bool has_other_rule =
-      model_.FormOf("clone") != Form::kAbsent || model_.FormOf("data") == Form::kCel;
-  return deleted_triggers_.contains(TriggerUidOf(password)) && life.is_edited && has_other_rule &&
-         edit != last_edits_.end() && edit->second >= life.began;
+bool Causes::MayBeKeptForOtherRule(const Value& object, const Life& life) const {
+  const auto edit = last_edits_.find(PolicyOf(object));
+  return deleted_triggers_.contains(TriggerUidOf(object)) && life.is_edited &&
+         creations_.size() > 1 && edit != last_edits_.end() && edit->second >= life.began;
 }
 
 bool Causes::WasMadeWithoutSynchronize(std::string_view rule, const Value& object,
@@ -198,7 +196,7 @@ std::string_view Causes::OfUnclaimed(std::string_view rule, const Value& trigger
     return "it looks like a copy to a new leader";
   if (deleted_triggers_.contains(TriggerUidOf(object)) && model_.FormOf(rule) == Form::kOperations)
     return "its rule keeps it";
-  if (rule == "password" && MayBeKeptForOtherRule(object, life))
+  if (rule != "clone" && MayBeKeptForOtherRule(object, life))
     return "its rule was edited, and a manual change keeps other rules from taking it over";
   if (WasMadeWithoutSynchronize(rule, object, life))
     return "a late request has generated it while its rule did not synchronize";

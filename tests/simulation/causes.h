@@ -73,9 +73,9 @@ class Causes {
   // Whether the object was created after its trigger had gone, and while `synchronize` was off.
   bool WasMadeWithoutSynchronize(std::string_view rule, const Value& object,
                                  const Life& life) const;
-  // Whether a password may stay after its trigger because its policy was edited, another rule can
-  // generate Secrets, and a user's change keeps that rule from taking the password over.
-  bool MayBeKeptForOtherRule(const Value& password, const Life& life) const;
+  // Whether an object may stay after its trigger because its policy was edited, there are other
+  // policies, and a user's change keeps them from taking the object over.
+  bool MayBeKeptForOtherRule(const Value& object, const Life& life) const;
 
   const Model& model_;
   const Excuses& excuses_;

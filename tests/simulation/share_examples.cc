@@ -194,6 +194,25 @@ void DataThatMovesToAnotherPolicySurvivesItsOwner() {
   }
 }
 
+// The policy has random values, so the edit of its ConfigMap is held, and no rule may take it over.
+void AHeldObjectThatMayHaveMovedSurvivesItsOwner() {
+  TeamCluster c(1, {.kyverno_compat = true});
+  const TeamCluster::Policy policy{
+      .name = "old", .parts = {"shared", "claim", "password"}, .is_cel = true};
+  c.Apply(policy);
+  for (const char* user : {"ann", "bob"}) c.Deploy(user);
+  c.Patch("configmaps/team-0/shared", R"({"data":{"v":"edited"}})");
+  c.RunFor(kUntilListed);
+  const Value before = c.server().Find("configmaps/team-0/shared");
+  Expect(HeldNames(c).contains("shared"));
+  const bool is_of_ann = TriggerUidOf(before) == UidOf(c.server().Find("deployments/team-0/ann"));
+  c.Apply({.name = "moved", .parts = {"shared"}, .is_cel = true});
+  c.GiveUpFirstPart(policy, /*is_split=*/true);
+  c.RunFor(kPromptMilliseconds);
+  c.Undeploy(is_of_ann ? "ann" : "bob");
+  Expect(UidOf(c.server().Find("configmaps/team-0/shared")) == UidOf(before));
+}
+
 void UnsharedDataGoesInTheMiddleOfASplit() {
   SharedData c({.is_cel = true});
   const std::string owner = c.Add();
@@ -356,6 +375,7 @@ void RunShareExamples() {
   DataWaitsWhileTheWatchOfItsTriggersFails();
   AWorkloadWithoutARequestInheritsOnlyIrreplaceableData();
   DataThatMovesToAnotherPolicySurvivesItsOwner();
+  AHeldObjectThatMayHaveMovedSurvivesItsOwner();
   UnsharedDataGoesInTheMiddleOfASplit();
   DataWaitsForAnHeirThatCannotTakeItOver();
   AnHeirSurvivesABriefRefusal();

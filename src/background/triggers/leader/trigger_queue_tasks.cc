@@ -105,11 +105,8 @@ ObjectFacts TriggerQueue::FactsFor(const std::string& uid, const Item& item,
   if (out.heir) parts_.triggers.Find(out.heir->uid, &out.heir->trigger);
   // The edit may have moved the object into another rule, which has yet to take it over.
   if (active.IsEditedSince(object) && !parts_.successors(active.id, object).empty()) {
-    if (MayBeOffered(state, object)) {
-      out.check_after_trigger = HeirCheck::kOtherRules;
-    } else {
-      out.is_awaited = true;
-    }
+    out.cannot_move = !MayBeOffered(state, object);
+    if (!out.cannot_move) out.check_after_trigger = HeirCheck::kOtherRules;
   }
   out.is_revocable = !out.heir && IsRevocable(active, uid, object);
   const TriggerSearch& search = active.heir_search;

@@ -68,10 +68,12 @@ Decision WhileTriggerExists(const Situation& s) {
 }
 
 // An irreplaceable object is deleted only with its trigger, and only if nobody waits for its name.
-// The exception is a password that an update has replaced.
+// The exception is a password that an update has replaced. Any other object that grants no access
+// outlives its trigger if another rule may want it, but cannot have it.
 bool MustKeep(const UnwantedObject& o) {
-  return o.is_irreplaceable &&
-         (o.situation.event == TriggerEvent::kGone ? o.others.is_awaited : !o.is_rotated_password);
+  if (o.situation.event != TriggerEvent::kGone) return o.is_irreplaceable && !o.is_rotated_password;
+  if (o.is_irreplaceable) return o.others.is_awaited || o.others.cannot_move;
+  return o.others.cannot_move && !o.grants_access;
 }
 
 // Returns true if the trigger of an RBAC object has stopped matching the same conditions under

@@ -90,7 +90,7 @@ struct Treatment {
     kAwaitReplacement,
     // The object counts as one that the rule generates.
     kKeepAsCurrent,
-    // The object stays because it is irreplaceable.
+    // The object stays because it is irreplaceable, or another rule may want it.
     kKeep,
     // The deletion is left to the user, because Kyverno would not make it.
     kHold,

@@ -108,6 +108,14 @@ TEST(DeletionDecisionTest, DataWaitsForEarlierTriggersAndAccessOnlyForJobs) {
   EXPECT_EQ(StepOf(Claim(object)), Treated::kKeep);
 }
 
+TEST(DeletionDecisionTest, OnlyAccessGoesIfAnotherRuleMayWantItInVain) {
+  UnwantedObject object = OfDeletedTrigger();
+  object.others.cannot_move = true;
+  EXPECT_EQ(StepOf(object), Treated::kKeep);
+  EXPECT_EQ(StepOf(Claim(object)), Treated::kKeep);
+  EXPECT_EQ(StepOf(Binding(object)), Treated::kDelete);
+}
+
 TEST(DeletionDecisionTest, ACopyIsListedInsteadOfBeingDeleted) {
   UnwantedObject copy = OfDeletedTrigger();
   copy.situation.owner = Situation::Owner::kCopy;

@@ -156,6 +156,8 @@ struct ObjectFacts {
   std::optional<Heir> heir = {};
   // Another trigger is waiting for the object's name, or may want it but cannot be asked.
   bool is_awaited = false;
+  // An edit may have moved the object to another rule, which is not allowed to take it over.
+  bool cannot_move = false;
   // Deleting the object would be a *revocation*: it ends access, so it waits for no backlog.
   bool is_revocable = false;
   // A trigger that is older than the rule may be an heir, but has not been evaluated yet.
