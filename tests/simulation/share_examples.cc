@@ -194,23 +194,25 @@ void DataThatMovesToAnotherPolicySurvivesItsOwner() {
   }
 }
 
-// The policy has random values, so the edit of its ConfigMap is held, and no rule may take it over.
-void AHeldObjectThatMayHaveMovedSurvivesItsOwner() {
-  TeamCluster c(1, {.kyverno_compat = true});
-  const TeamCluster::Policy policy{
-      .name = "old", .parts = {"shared", "claim", "password"}, .is_cel = true};
+// The edit keeps the new policy from taking the ConfigMap over for the remaining trigger.
+void AnEditedObjectThatMayHaveMovedSurvivesItsOwner() {
+  TeamCluster c(1);
+  const TeamCluster::Policy policy{.name = "old", .parts = {"shared", "claim"}, .is_cel = true};
   c.Apply(policy);
   for (const char* user : {"ann", "bob"}) c.Deploy(user);
-  c.Patch("configmaps/team-0/shared", R"({"data":{"v":"edited"}})");
+  const std::string shared = "configmaps/team-0/shared";
+  const std::string before = UidOf(c.server().Find(shared));
+  c.Pause(true);
   c.RunFor(kUntilListed);
-  const Value before = c.server().Find("configmaps/team-0/shared");
-  Expect(HeldNames(c).contains("shared"));
-  const bool is_of_ann = TriggerUidOf(before) == UidOf(c.server().Find("deployments/team-0/ann"));
+  c.Patch(shared, R"({"data":{"v":"edited"}})");
   c.Apply({.name = "moved", .parts = {"shared"}, .is_cel = true});
   c.GiveUpFirstPart(policy, /*is_split=*/true);
-  c.RunFor(kPromptMilliseconds);
-  c.Undeploy(is_of_ann ? "ann" : "bob");
-  Expect(UidOf(c.server().Find("configmaps/team-0/shared")) == UidOf(before));
+  c.Undeploy("bob");
+  c.Pause(false);
+  c.RunFor(kResyncPeriod);
+  Expect(!before.empty() && UidOf(c.server().Find(shared)) == before);
+  Expect(ListedNames(c, BacklogState::kUnclaimed).contains("shared"));
+  Expect(c.server().Find("configmaps/team-0/claim-bob").is_null());
 }
 
 void UnsharedDataGoesInTheMiddleOfASplit() {
@@ -375,7 +377,7 @@ void RunShareExamples() {
   DataWaitsWhileTheWatchOfItsTriggersFails();
   AWorkloadWithoutARequestInheritsOnlyIrreplaceableData();
   DataThatMovesToAnotherPolicySurvivesItsOwner();
-  AHeldObjectThatMayHaveMovedSurvivesItsOwner();
+  AnEditedObjectThatMayHaveMovedSurvivesItsOwner();
   UnsharedDataGoesInTheMiddleOfASplit();
   DataWaitsForAnHeirThatCannotTakeItOver();
   AnHeirSurvivesABriefRefusal();

@@ -36,7 +36,8 @@ void GeneratedObjects::NoteTaken(const Owner& from, const Owner& to, const Downs
     // Without the trigger's request, the rule could not write the object for it. A binding would go
     // on naming the users of the trigger that has handed it back.
     const bool lacks_request = DependsOnRequest(*rule) && states_.Of(heir).request.empty();
-    // The watch may not have shown a new trigger yet, so data does not rely on it.
+    // A trigger that the watch lacks may only be new, so it can still inherit an irreplaceable
+    // object of its own rule.
     const bool is_gone = (has_new_rule || !is_irreplaceable) && callbacks_.is_gone(heir);
     if (heir == to || is_gone || (lacks_request && !is_irreplaceable)) continue;
     Contest(heir, key, is_irreplaceable);

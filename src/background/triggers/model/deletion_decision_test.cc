@@ -108,7 +108,7 @@ TEST(DeletionDecisionTest, DataWaitsForEarlierTriggersAndAccessOnlyForJobs) {
   EXPECT_EQ(StepOf(Claim(object)), Treated::kKeep);
 }
 
-TEST(DeletionDecisionTest, OnlyAccessGoesIfAnotherRuleMayWantItInVain) {
+TEST(DeletionDecisionTest, AnObjectThatCannotMoveStaysUnlessItGrantsAccess) {
   UnwantedObject object = OfDeletedTrigger();
   object.others.cannot_move = true;
   EXPECT_EQ(StepOf(object), Treated::kKeep);
