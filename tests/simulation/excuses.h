@@ -49,7 +49,8 @@ class Excuses {
   // It can then prove neither that the trigger has existed, nor that somebody has removed a field.
   bool MayBeUnrecorded(std::uint64_t time, std::uint64_t now) const {
     constexpr std::uint64_t kUntilRecorded = 3000;
-    return Has({kFailedCall, kCrash}, time - kUnderWay, time + kUntilRecorded) &&
+    return (Has({kFailedCall, kCrash}, time - kUnderWay, time + kUntilRecorded) ||
+            IsStuckUntilStop(time, time)) &&
            Has({kNewLeader}, time, now);
   }
 
