@@ -176,18 +176,19 @@ class ChangeJudge {
         !policy_versions_.contains(successor) ||
         policy_versions_.at(successor) > policy_versions_.at(PolicyOf(object));
     const bool is_binding = object.StringAt("kind") == "RoleBinding";
-    const bool has_gone_before =
-        is_binding && gone_in_split_.contains({trigger.ns, RuleOf(object)});
     const auto is_older = [&](const App* other) { return other->created < change.to; };
-    if (is_in_split && is_binding) gone_in_split_.emplace(trigger.ns, RuleOf(object));
+    const bool has_gone_before = gone_in_split_.contains({trigger.ns, RuleOf(object)}) &&
+                                 std::ranges::all_of(wanting, is_older);
+    if (is_in_split) gone_in_split_.emplace(trigger.ns, RuleOf(object));
     if (!verdict.Allow("deleted at once: a binding's trigger went in the middle of a split",
                        is_in_split && is_binding) &&
         !verdict.Allow("deleted at once: it left its policy before the new one was applied",
                        is_in_split && was_removed_first) &&
         !verdict.Recognise(KnownOutcome::kBindingOfFailingHeir,
                            is_binding && HaveCallsFailedSinceChange(change, write.time)) &&
-        !verdict.Recognise(KnownOutcome::kBindingAfterSplit,
-                           has_gone_before && std::ranges::all_of(wanting, is_older)))
+        !verdict.Allow("deleted again: after a split, the new policy never ran for older triggers",
+                       has_gone_before && !is_binding) &&
+        !verdict.Recognise(KnownOutcome::kBindingAfterSplit, has_gone_before && is_binding))
       verdict.Break(12, write.Key() + " is deleted, although another trigger still wants it");
   }
 
@@ -335,7 +336,7 @@ class ChangeJudge {
   std::set<std::uint64_t> policy_writes_;                  // their times
   // The namespace and name of each shared object that was deleted in the middle of a split.
   std::set<std::pair<std::string, std::string>> lost_;
-  // The same for bindings, but it keeps those that were generated again.
+  // The same, but it keeps those that were generated again.
   std::set<std::pair<std::string, std::string>> gone_in_split_;
   std::set<std::string> classic_policies_;
 };
