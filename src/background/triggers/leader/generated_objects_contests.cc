@@ -36,9 +36,11 @@ void GeneratedObjects::NoteTaken(const Owner& from, const Owner& to, const Downs
     // Without the trigger's request, the rule could not write the object for it. A binding would go
     // on naming the users of the trigger that has handed it back.
     const bool lacks_request = DependsOnRequest(*rule) && states_.Of(heir).request.empty();
-    // A trigger that the watch lacks may only be new, so it can still inherit an irreplaceable
-    // object of its own rule.
-    const bool is_gone = (has_new_rule || !is_irreplaceable) && callbacks_.is_gone(heir);
+    // A recorded request can run before the watch has shown its trigger, which then only seems
+    // gone.
+    const bool may_be_new = is_irreplaceable && !has_new_rule && DependsOnRequest(*rule) &&
+                            (!lacks_request || callbacks_.is_running(heir));
+    const bool is_gone = !may_be_new && callbacks_.is_gone(heir);
     if (heir == to || is_gone || (lacks_request && !is_irreplaceable)) continue;
     Contest(heir, key, is_irreplaceable);
     // A new rule may not want the object for this trigger. And a running job may have read the
