@@ -119,7 +119,9 @@ struct ActiveRule {
   bool IsNewerThan(const Downstream& object) const { return object.created <= WrittenAt(); }
   // Returns true if the rule may have been edited since it last generated the object.
   bool IsEditedSince(const Downstream& object) const {
-    return object.is_confirmed ? !rule->WorksAs(object.confirmed_digest) : IsNewerThan(object);
+    if (object.is_confirmed) return !rule->WorksAs(object.confirmed_digest);
+    // A policy's first version often generates objects within the second of its own creation.
+    return rule->policy->generation == 1 ? object.created < WrittenAt() : IsNewerThan(object);
   }
   // Returns true if the loaded version of the rule has been queued for all its triggers.
   bool IsSwept() const { return digest == rule->digest && swept.size() == resources.size(); }
