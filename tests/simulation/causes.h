@@ -84,7 +84,7 @@ class Causes {
   std::vector<std::pair<std::string, std::uint64_t>> switches_;  // of a rule's `synchronize`
   std::map<std::string, Span> without_rule_;                     // by the key of a budget
   std::map<std::string, Creation> creations_;                    // by the name of a policy
-  std::map<std::string, std::uint64_t> last_edits_;              // by the name of a policy
+  std::map<std::string, std::uint64_t> last_edits_;              // their times, by policy name
   std::map<std::string, std::uint64_t> deleted_triggers_;        // by UID
 };
 

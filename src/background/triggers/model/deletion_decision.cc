@@ -159,7 +159,7 @@ Treatment OfDueObject(const UnwantedObject& o, const Decision& decision) {
   // The watch shows a trigger's replacement before it shows the deletion.
   if (deletes && is_gone && o.grants_access && o.is_ahead_of_watch)
     return {Step::kDelete, decision, Wait::kWatch};
-  // Access must end promptly, so its deletion then waits only for the rule's queued jobs.
+  // An object that grants access must go promptly, so it waits only for the rule's queued jobs.
   const bool goes_with_trigger = deletes && is_gone && !o.grants_access;
   const HeirCheck check = goes_with_trigger ? o.others.check_after_trigger : HeirCheck::kJobs;
   Treatment out{is_kept ? Step::kKeep : deletes ? Step::kDelete : Step::kHandOver, decision};

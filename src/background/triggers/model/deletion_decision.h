@@ -38,7 +38,7 @@ struct UnwantedObject {
   bool lost_trigger_definition = false;
   // A write of this run has failed, and may have been the object's replacement.
   bool may_lack_replacement = false;
-  // An earlier run has kept the object because it is irreplaceable.
+  // An earlier run has decided on Treatment::Step::kKeep for the object.
   bool was_kept = false;
   // The rule may still want the object, and have only drawn another random name for it.
   bool may_have_other_name = false;

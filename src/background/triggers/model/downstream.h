@@ -129,7 +129,8 @@ struct Downstream {
   // True if the object stays although its rule no longer generates it, and another rule may take it
   // over. Either `is_kept` is set, or a GeneratingPolicy with a selector has stopped generating it.
   bool is_dropped = false;
-  // The object would have been deleted, but is irreplaceable (irreplaceable.h).
+  // The object would have been deleted, but is irreplaceable (irreplaceable.h), or another rule may
+  // want it and is not allowed to take it over.
   bool is_kept = false;
 
   bool is_paired() const { return pairing == PairingState::kPaired; }

@@ -101,7 +101,7 @@ using ReservedObjects = std::map<std::string, std::shared_ptr<const std::set<std
 // The UIDs of an object and of the trigger with which it waits to be deleted. Once the object has
 // passed to another trigger, that wait no longer applies to it.
 using DoomedObject = std::pair<std::string, std::string>;
-// Maps each of them to the time when its wait began, by the event loop's clock.
+// Maps each DoomedObject to the time when its wait began, by the event loop's clock.
 using DoomedObjects = std::map<DoomedObject, std::uint64_t>;
 
 // Returns true if the object was already waiting to be deleted when a trigger appeared.
@@ -154,7 +154,7 @@ struct ObjectFacts {
   // old policy, and the new one has not generated it.
   bool is_of_deleted_policy = false;
   std::optional<Heir> heir = {};
-  // Another trigger is waiting for the object's name, or may want it but cannot be asked.
+  // Another trigger is waiting for the object's name.
   bool is_awaited = false;
   // An edit may have moved the object to another rule, which is not allowed to take it over.
   bool cannot_move = false;
@@ -420,7 +420,7 @@ struct RuleOutcome {
   std::map<std::string, Reason> left_behind;
   // The UIDs of the objects that stay, and that other rules may take over.
   std::set<std::string> dropped;
-  // The UIDs of the objects that stay only because they are irreplaceable.
+  // The UIDs of the objects that stay only because they are irreplaceable or cannot move.
   std::set<std::string> kept;
   // The "namespace/name" of a PolicyException that covers the trigger, or empty.
   std::string exception;
