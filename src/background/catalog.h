@@ -5,6 +5,7 @@
 // It is immutable. A "trigger" is an object that a generate or mutate-existing rule matches. A
 // "classic" policy is a Kyverno ClusterPolicy or Policy.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -212,6 +213,11 @@ class Catalog {
   // Returns the namespaced policies of `ns`, or the cluster-wide policies if `ns` is empty.
   std::span<const PolicyEntry* const> PoliciesIn(std::string_view ns) const;
   const std::vector<TriggerRule>& rules() const { return rules_; }
+  // Returns the rule with this ID, or null if it is not loaded.
+  const TriggerRule* FindRule(std::string_view id) const {
+    const auto found = std::ranges::find(rules_, id, &TriggerRule::id);
+    return found == rules_.end() ? nullptr : &*found;
+  }
   const PolicyEntry* Find(const policy::PolicyInfo& info) const;
   const PolicyEntry* FindReported(std::string_view source, std::string_view name) const;
   // Returns the apiVersion and kind of the parameters of all policies.

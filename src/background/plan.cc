@@ -80,7 +80,7 @@ class Planner {
     const auto is_copy = [this](const Downstream& one) { return facts_.at(one.uid).is_copy; };
     for (const auto& [owner, objects] : downstreams_) {
       if (owner.rule.empty() || std::ranges::none_of(objects, is_copy) ||
-          std::ranges::count(view_.catalog->rules(), owner.rule, &TriggerRule::id) != 0)
+          view_.catalog->FindRule(owner.rule) != nullptr)
         continue;
       // A plan for policies from files need not have all policies of the cluster.
       const auto [known, is_new] = is_gone.try_emplace(owner.rule);

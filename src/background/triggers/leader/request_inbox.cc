@@ -129,7 +129,7 @@ std::size_t ShardOfQueueKey(const std::string& key) {
 // removed rule, because it may have come back.
 bool IsLoadedOrGone(ClusterClient& client, const PolicyView& view, const RemovedRuleSet& removed,
                     const std::string& id) {
-  return std::ranges::count(view.catalog->rules(), id, &TriggerRule::id) != 0 ||
+  return view.catalog->FindRule(id) != nullptr ||
          (removed.contains(id) && IsGoneNow(client, id, removed.at(id)));
 }
 
@@ -338,9 +338,8 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
         batch.creations.insert(creation);
       }
       const Value recorded = MapAt(record->entry, "request");
-      const auto rule = std::ranges::find(view.catalog->rules(), id->as_string(), &TriggerRule::id);
       std::string seen = json::ToString(recorded);
-      if (rule != view.catalog->rules().end()) {
+      if (const TriggerRule* rule = view.catalog->FindRule(id->as_string())) {
         PC_ASSIGN(seen, RequestAsSeenBy(*rule, env.client, recorded, ref, after));
       }
       batch.accepted.push_front({ref, std::string(MetadataField(trigger, "uid")),

@@ -84,8 +84,7 @@ void TriggerController::Load() {
     store_.emplace(env_, states_, std::move(state->origins));
     for (auto& [id, record] : checkpoint_.rules) {
       store_->Load(id);
-      if (prediction().HoldsObjectsOfMissing(record) &&
-          std::ranges::count(env_.view->catalog->rules(), id, &TriggerRule::id) == 0)
+      if (prediction().HoldsObjectsOfMissing(record) && env_.view->catalog->FindRule(id) == nullptr)
         record.lacks_marks = true;
     }
     kept_.emplace(env_, std::bind_front(&TriggerController::OnKeptLoaded, this));

@@ -100,7 +100,7 @@ ObjectFacts TriggerQueue::FactsFor(const std::string& uid, const Item& item,
   out.is_awaited = parts_.generated.IsContestedBy(object.ref, [&](const Owner& other) {
     return other.trigger_uid != uid && HasScopeOf(other.rule, active.id) &&
            parts_.triggers.Find(other.trigger_uid) != nullptr &&
-           std::ranges::count(env_.view->catalog->rules(), other.rule, &TriggerRule::id) != 0;
+           env_.view->catalog->FindRule(other.rule) != nullptr;
   });
   if (out.heir) parts_.triggers.Find(out.heir->uid, &out.heir->trigger);
   // The edit may have moved the object into another rule, which has yet to take it over.

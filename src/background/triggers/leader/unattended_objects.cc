@@ -76,7 +76,7 @@ void UnattendedObjects::ListLeftBehind(const TriggerRule& rule, Backlog& out) co
 
 bool UnattendedObjects::IsGone(const std::string& id) const {
   return !id.empty() && !parts_.removed_rules->contains(id) &&
-         std::ranges::count(env_.view->catalog->rules(), id, &TriggerRule::id) == 0;
+         env_.view->catalog->FindRule(id) == nullptr;
 }
 
 void UnattendedObjects::ListClonesWithoutRequest(const TriggerRule& rule, Backlog& out) const {

@@ -239,9 +239,7 @@ Owner Owner::Of(const Value& object, const Catalog& catalog) {
     return out;
   }
   // Kyverno's labels do not tell the two CEL kinds apart.
-  const auto exists = [&](const std::string& id) {
-    return std::ranges::count(catalog.rules(), id, &TriggerRule::id) != 0;
-  };
+  const auto exists = [&](const std::string& id) { return catalog.FindRule(id) != nullptr; };
   const std::string cluster_wide = RuleId("GeneratingPolicy", {}, policy, {});
   const std::string namespaced = RuleId("NamespacedGeneratingPolicy", own, policy, {});
   out.rule =

@@ -91,8 +91,7 @@ base::Result<Situation::Owner> NameOwnership::Of(const ObjectRef& ref, const Val
   if (owner.rule == task.rule->id)
     return HasLostTrigger(owner) ? Ownership::kLostTrigger : Ownership::kOtherTrigger;
   const bool is_abandoned =
-      !only_adopts && !owner.rule.empty() &&
-      std::ranges::count(view.catalog->rules(), owner.rule, &TriggerRule::id) == 0;
+      !only_adopts && !owner.rule.empty() && view.catalog->FindRule(owner.rule) == nullptr;
   // The API server must confirm that the object's rule is gone, because this job's policies may be
   // older than a rule that has just taken the object over.
   if (is_abandoned && !HasScopeOf(*task.rule, owner.rule) && !IsGoneNow(writer.client, owner.rule))
