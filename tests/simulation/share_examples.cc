@@ -108,6 +108,21 @@ void AWorkloadThatAppearsDuringTheWaitGetsNewData() {
   }
 }
 
+// The data must not go back to the StatefulSet with labels that still name a Deployment, or the
+// StatefulSet would be looked for among Deployments, and taken for deleted.
+void DataGoesBackOnlyToAListedWorkload() {
+  for (const bool is_cel : {false, true}) {
+    SharedData c({.is_cel = is_cel, .workloads = Workloads::kBothInOnePolicy});
+    const std::string old = c.Add(kUntilListed, /*is_second_kind=*/true);
+    const Names before = c.Uids();
+    c.RestartBusy(kResyncPeriod);
+    c.Remove(c.Add(), 5 * kPromptMilliseconds);
+    c.Add(0);
+    c.Remove(old, 3 * kResyncPeriod);
+    Expect(before.size() == 2 && c.Uids() == before);
+  }
+}
+
 // Its Pods have found the claim under its name, and may have stored their data there.
 void AWorkloadThatHasWaitedForAMinuteKeepsTheData() {
   SharedData c({.workloads = Workloads::kBothInOnePolicy});
@@ -370,6 +385,7 @@ void RunShareExamples() {
   AReplacementKeepsTheData();
   ADeletionWaitsUntilAllKindsAreListed();
   AWorkloadThatAppearsDuringTheWaitGetsNewData();
+  DataGoesBackOnlyToAListedWorkload();
   AWorkloadThatHasWaitedForAMinuteKeepsTheData();
   AVisitorGivesTheDataBackWhileItsWatchIsSilent();
   DataGoesWithAnHeirWhileItsWatchIsSilent();

@@ -78,6 +78,8 @@ void GeneratedObjects::LearnContested(const Owner& owner, const RuleTask& task,
   // A request that the rule does not match is only one among many, and shows nothing.
   if (!task.request.empty() && !outcome.matched) return;
   const bool is_gone = outcome.IsTriggerGone(task);
+  // A trigger without objects cannot be looked for, so only the lists show that it is gone.
+  if (is_gone && !outcome.takes_trigger_for_deleted() && !callbacks_.is_gone(owner)) return;
   const std::set<std::string> before = states_.Of(owner).contested;
   // A brief error, even a refusal, must not end the trigger's claim to an object.
   const bool is_retried_soon = outcome.is_repeated() || (outcome.error && task.has_quick_retry);

@@ -102,7 +102,8 @@ ObjectFacts TriggerQueue::FactsFor(const std::string& uid, const Item& item,
            parts_.triggers.Find(other.trigger_uid) != nullptr &&
            env_.view->catalog->FindRule(other.rule) != nullptr;
   });
-  if (out.heir) parts_.triggers.Find(out.heir->uid, &out.heir->trigger);
+  if (out.heir && parts_.triggers.Find(out.heir->uid, &out.heir->trigger) == nullptr)
+    out.heir->may_be_unlisted = !active.HasListedTriggers(parts_.triggers);
   // The edit may have moved the object into another rule, which has yet to take it over.
   if (active.IsEditedSince(object) && !parts_.successors(active.id, object).empty()) {
     out.cannot_move = !MayBeOffered(state, object);

@@ -159,6 +159,9 @@ Treatment OfDueObject(const UnwantedObject& o, const Decision& decision) {
   // The watch shows a trigger's replacement before it shows the deletion.
   if (deletes && is_gone && o.grants_access && o.is_ahead_of_watch)
     return {Step::kDelete, decision, Wait::kWatch};
+  // The labels must name the heir's kind and namespace, or it would later be taken for deleted.
+  if (!deletes && !o.grants_access && o.others.heir && o.others.heir->may_be_unlisted)
+    return {Step::kHandOver, decision, Wait::kWatch};
   // An object that grants access must go promptly, so it waits only for the rule's queued jobs.
   const bool goes_with_trigger = deletes && is_gone && !o.grants_access;
   const HeirCheck check = goes_with_trigger ? o.others.check_after_trigger : HeirCheck::kJobs;

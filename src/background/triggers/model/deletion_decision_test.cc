@@ -108,6 +108,16 @@ TEST(DeletionDecisionTest, DataWaitsForEarlierTriggersAndAccessOnlyForJobs) {
   EXPECT_EQ(StepOf(Claim(object)), Treated::kKeep);
 }
 
+TEST(DeletionDecisionTest, DataPassesOnlyToAnHeirThatIsListed) {
+  UnwantedObject object = OfDeletedTrigger();
+  object.situation.owner = Situation::Owner::kShared;
+  object.others.heir = {.uid = "heir"};
+  EXPECT_EQ(DecideTreatment(object).wait, Wait::kNone);
+  object.others.heir->may_be_unlisted = true;
+  EXPECT_EQ(DecideTreatment(object).wait, Wait::kWatch);
+  EXPECT_EQ(DecideTreatment(Binding(object)).wait, Wait::kNone);
+}
+
 TEST(DeletionDecisionTest, AnObjectThatCannotMoveStaysUnlessItGrantsAccess) {
   UnwantedObject object = OfDeletedTrigger();
   object.others.cannot_move = true;

@@ -76,6 +76,8 @@ struct Heir {
   std::string uid;
   // It has no resource if no watch shows the heir.
   ObjectRef trigger = {};
+  // No watch shows the heir, but it may be in a list of triggers that has not arrived yet.
+  bool may_be_unlisted = false;
   // True if the object cannot pass to the heir yet. Its update is *held* (waits for the user's
   // approval), and that fact is stored per trigger, so it must first be stored for the heir too.
   bool lacks_hold = false;

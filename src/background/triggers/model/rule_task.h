@@ -326,7 +326,7 @@ enum class Wait : std::uint8_t {
   kOtherTriggers,
   // No event ends the next three waits. The run is repeated as after an outage.
   //
-  // The watch has not reported a change of the trigger that the run has read.
+  // The watch has not reported a change of the trigger that the run has read, or an heir.
   kWatch,
   // A write is safe only once the journal has stored its marks.
   kJournal,
