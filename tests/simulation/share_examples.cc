@@ -209,6 +209,25 @@ void DataThatMovesToAnotherPolicySurvivesItsOwner() {
   }
 }
 
+// A job of the unsplit policy writes the password after the split, so the next leader finds it
+// newer than the policy. That leader runs an update before it can list the workloads.
+void APasswordThatWasWrittenDuringASplitSurvivesAnUpdate() {
+  SharedData c({.is_cel = true, .reads_requester = true, .workloads = Workloads::kBothInOnePolicy});
+  const std::string owner = c.Add(3 * kResyncPeriod, /*is_second_kind=*/true);
+  const Names before = c.Uids();
+  c.DelayWrites([](const Value& object) -> std::uint64_t {
+    return object.StringAt("kind") == "Secret" ? kPromptMilliseconds : 0;
+  });
+  c.Patch(owner, R"({"metadata":{"labels":{"by":"ann"}}})");
+  c.RunFor(kPromptMilliseconds / 2);
+  c.Play({.action = ShareAction::kSplitPolicy, .is_second_kind = true, .wait = 0});
+  c.RestartBusy(kResyncPeriod);
+  c.DelayWrites({});
+  c.Patch(owner, R"({"metadata":{"labels":{"by":"bob"}}})");
+  c.RunFor(4 * kResyncPeriod);
+  Expect(before.size() == 2 && c.Uids() == before);
+}
+
 // The edit keeps the new policy from taking the ConfigMap over for the remaining trigger.
 void AnEditedObjectThatMayHaveMovedSurvivesItsOwner() {
   TeamCluster c(1);
@@ -393,6 +412,7 @@ void RunShareExamples() {
   DataWaitsWhileTheWatchOfItsTriggersFails();
   AWorkloadWithoutARequestInheritsOnlyIrreplaceableData();
   DataThatMovesToAnotherPolicySurvivesItsOwner();
+  APasswordThatWasWrittenDuringASplitSurvivesAnUpdate();
   AnEditedObjectThatMayHaveMovedSurvivesItsOwner();
   UnsharedDataGoesInTheMiddleOfASplit();
   DataWaitsForAnHeirThatCannotTakeItOver();

@@ -48,7 +48,8 @@ struct UnwantedObject {
 
   // These say which change may have made the object unwanted.
   //
-  // No request has proved the cause, and the policy was written after the object.
+  // No request has proved the cause, and an earlier version of the policy may have written the
+  // object, before this leader began.
   bool has_newer_rule = false;
   // No request has proved the cause, and this leader has seen the rule edited since it generated
   // the object.

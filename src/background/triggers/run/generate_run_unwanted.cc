@@ -157,8 +157,11 @@ UnwantedObject GenerateRun::Gather(const Situation& of_run, const Downstream& kn
   out.was_kept = known.is_kept;
   out.draws_random_values = draws_values_;
   const bool is_proved = IsDroppedByRequest(known);
-  out.has_newer_rule =
-      !is_proved && !known.is_confirmed && task_.rule_version > CreationOf(live).version;
+  // A job of the rule's earlier version may have written the object after an edit. That doubt does
+  // not delay the end of access.
+  const bool may_predate_rule = task_.rule_version > CreationOf(live).version ||
+                                (rule_.policy->generation > 1 && !out.grants_access);
+  out.has_newer_rule = !is_proved && !known.is_confirmed && may_predate_rule;
   out.has_edited_rule = !is_proved && known.is_confirmed && !rule_.WorksAs(known.confirmed_digest);
   out.has_same_conditions = known.is_confirmed &&
                             known.confirmed_incarnation == task_.migration.incarnation &&
