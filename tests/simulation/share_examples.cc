@@ -228,6 +228,36 @@ void APasswordThatWasWrittenDuringASplitSurvivesAnUpdate() {
   Expect(before.size() == 2 && c.Uids() == before);
 }
 
+// The new workload's job takes the password under the unsplit policy, and ends after the split.
+void APasswordThatIsTakenDuringASplitKeepsItsHeir() {
+  SharedData c({.is_cel = true, .reads_requester = true, .follows_kyverno = true});
+  c.RunFor(3 * kResyncPeriod);
+  const Names before = c.Uids();
+  c.DelayWrites([](const Value& object) -> std::uint64_t {
+    return object.StringAt("kind") == "Secret" ? kPromptMilliseconds : 0;
+  });
+  const std::string visitor = c.Add(kPromptMilliseconds / 2);
+  c.Play({.action = ShareAction::kSplitPolicy, .is_second_kind = true, .wait = kGracePeriod});
+  c.Remove(visitor, kResyncPeriod);
+  Expect(before.size() == 2 && c.Uids() == before);
+}
+
+// The StatefulSets' policy has kept the data for the Deployment, and a second StatefulSet takes it
+// before the Deployment does. No watch shows either step.
+void DataThatAnotherPolicyTakesStaysForItsFormerWorkload() {
+  SharedData c({.workloads = Workloads::kBothInTwoPolicies});
+  c.Play({.action = ShareAction::kCreate, .data = "blue"});
+  c.StallGeneratedWatches(kResyncPeriod);
+  const std::string first = c.Add(100, /*is_second_kind=*/true);
+  const Names before = c.Uids();
+  const std::string tool = c.Add(100);
+  c.Remove(first, 200);
+  c.Add(3 * kPromptMilliseconds, /*is_second_kind=*/true);
+  Expect(TriggerUidOf(c.server().Find(kSharedClaim)) == UidOf(c.server().Find(tool)));
+  c.Remove(tool, 3 * kResyncPeriod);
+  Expect(before.size() == 2 && c.Uids() == before);
+}
+
 // The edit keeps the new policy from taking the ConfigMap over for the remaining trigger.
 void AnEditedObjectThatMayHaveMovedSurvivesItsOwner() {
   TeamCluster c(1);
@@ -413,6 +443,8 @@ void RunShareExamples() {
   AWorkloadWithoutARequestInheritsOnlyIrreplaceableData();
   DataThatMovesToAnotherPolicySurvivesItsOwner();
   APasswordThatWasWrittenDuringASplitSurvivesAnUpdate();
+  APasswordThatIsTakenDuringASplitKeepsItsHeir();
+  DataThatAnotherPolicyTakesStaysForItsFormerWorkload();
   AnEditedObjectThatMayHaveMovedSurvivesItsOwner();
   UnsharedDataGoesInTheMiddleOfASplit();
   DataWaitsForAnHeirThatCannotTakeItOver();

@@ -300,7 +300,6 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   Pair(owner, outcome.objects);
   state.maybe_created.insert(outcome.maybe_created.begin(), outcome.maybe_created.end());
   PairCreated(state);
-  for (const auto& [object, former] : outcome.taken) NoteTaken(former, owner, object);
   for (const auto& [uid, heir] : outcome.handed_over) NoteHandedOver(owner, heir, uid);
   if (outcome.is_repeated() && !outcome.awaits_older_triggers()) return;
   state.stale_clones = outcome.stale_clones;
@@ -470,7 +469,8 @@ void GeneratedObjects::OnAppeared(const ObjectRef& ref, const Seen& after, const
     // Two deleted triggers must not hand the object back and forth.
     const bool is_handed_on =
         before->owner.rule == after.owner.rule && callbacks_.is_gone(before->owner);
-    if (former->is_paired() && !is_handed_on) NoteTaken(before->owner, after.owner, *known);
+    if (former->is_paired() && !is_handed_on)
+      NoteTaken(before->owner, after.owner, env_.view->catalog->FindRule(after.owner.rule), *known);
     if (!known->synced.is_known()) known->synced = former->synced;
     callbacks_.moved(before->owner, after.owner, after.uid);
   }

@@ -98,8 +98,8 @@ class GeneratedObjects {
 
   // Records the outcome of running the owner's rule, and pairs and watches the generated objects.
   void Learn(const Owner& owner, const RuleOutcome& outcome);
-  // Records which objects the owner contests after that run. The owner is notified when one of them
-  // is deleted.
+  // Records which objects the owner contests after that run, and whose objects it has taken. The
+  // owner is notified when a contested object is deleted.
   void LearnContested(const Owner& owner, const RuleTask& task, const RuleOutcome& outcome);
   // During a migration from Kyverno, the controllers delete only what Kyverno would delete too.
   // This marks the rule's objects as ones that Kyverno would have lost track of. Their deletion is
@@ -217,8 +217,10 @@ class GeneratedObjects {
   void Contest(const Owner& owner, const std::string& key, bool is_irreplaceable);
   // The object has passed to `to`, or is about to. This makes the trigger of `from` an heir at
   // once, because the new trigger may be gone before the rule has run for the old one again. If an
-  // irreplaceable object passes to another rule, it also takes its other heirs along.
-  void NoteTaken(const Owner& from, const Owner& to, const Downstream& object);
+  // irreplaceable object passes to another rule, it also takes its other heirs along. `rule` is the
+  // version of the rule of `to` that has taken the object, or null if that rule is not loaded.
+  void NoteTaken(const Owner& from, const Owner& to, const TriggerRule* rule,
+                 const Downstream& object);
   // The object with this UID has passed from `from` to the trigger `heir`. This gives it to the
   // heir at once, because the heir may be gone before the watch has shown the new labels.
   void NoteHandedOver(const Owner& from, const std::string& heir, const std::string& uid);

@@ -17,14 +17,17 @@ void GeneratedObjects::Contest(const Owner& owner, const std::string& key, bool 
   states_.Edit(owner).contested.insert(key);
 }
 
-void GeneratedObjects::NoteTaken(const Owner& from, const Owner& to, const Downstream& object) {
-  const auto& rules = env_.view->catalog->rules();
-  const auto rule = std::ranges::find(rules, to.rule, &TriggerRule::id);
-  if (rule == rules.end() || !rule->synchronizes) return;
+void GeneratedObjects::NoteTaken(const Owner& from, const Owner& to, const TriggerRule* rule,
+                                 const Downstream& object) {
+  if (rule == nullptr || !rule->synchronizes) return;
   const std::string key = object.ref.Key();
   const bool is_irreplaceable = IsIrreplaceable(object, rule->is_random);
   const bool has_new_rule = from.rule != to.rule;
   if (has_new_rule && !is_irreplaceable) return;
+  // The former rule may still want the object, and runs again only once the watch shows the change.
+  if (has_new_rule && env_.view->catalog->FindRule(from.rule) != nullptr &&
+      states_.Of(from).Find(object.uid) != nullptr)
+    Contest(from, key, is_irreplaceable);
   std::set<std::string> triggers{from.trigger_uid};
   if (has_new_rule && contenders_.contains(key)) {
     for (const Owner& other : contenders_.at(key).owners) {
@@ -77,6 +80,7 @@ void GeneratedObjects::LearnContested(const Owner& owner, const RuleTask& task,
                                       const RuleOutcome& outcome) {
   // A request that the rule does not match is only one among many, and shows nothing.
   if (!task.request.empty() && !outcome.matched) return;
+  for (const auto& [object, former] : outcome.taken) NoteTaken(former, owner, task.rule, object);
   const bool is_gone = outcome.IsTriggerGone(task);
   // A trigger without objects cannot be looked for, so only the lists show that it is gone.
   if (is_gone && !outcome.takes_trigger_for_deleted() && !callbacks_.is_gone(owner)) return;
