@@ -258,6 +258,22 @@ void DataThatAnotherPolicyTakesStaysForItsFormerWorkload() {
   Expect(before.size() == 2 && c.Uids() == before);
 }
 
+// The claim's deletion is waiting for a slow job when its policy is deleted.
+void AWaitingDeletionDelaysNoRemovalOfItsRule() {
+  TeamCluster c(1);
+  const TeamCluster::Policy policy{.name = "old", .parts = {"files", "access"}, .is_cel = true};
+  c.Apply(policy);
+  for (const char* user : {"ann", "bob"}) c.Deploy(user);
+  c.DelayWrites([](const Value& object) -> std::uint64_t {
+    return MetadataField(object, "name") == "files-eve" ? 3 * kPromptMilliseconds : 0;
+  });
+  c.Create(R"({"kind":"Deployment","metadata":{"namespace":"team-0","name":"eve"}})");
+  c.Delete("deployments/team-0/ann");
+  c.RunFor(kPromptMilliseconds);
+  c.Remove(policy);
+  Expect(c.server().Find("rolebindings/team-0/access").is_null());
+}
+
 // The edit keeps the new policy from taking the ConfigMap over for the remaining trigger.
 void AnEditedObjectThatMayHaveMovedSurvivesItsOwner() {
   TeamCluster c(1);
@@ -445,6 +461,7 @@ void RunShareExamples() {
   APasswordThatWasWrittenDuringASplitSurvivesAnUpdate();
   APasswordThatIsTakenDuringASplitKeepsItsHeir();
   DataThatAnotherPolicyTakesStaysForItsFormerWorkload();
+  AWaitingDeletionDelaysNoRemovalOfItsRule();
   AnEditedObjectThatMayHaveMovedSurvivesItsOwner();
   UnsharedDataGoesInTheMiddleOfASplit();
   DataWaitsForAnHeirThatCannotTakeItOver();

@@ -121,7 +121,8 @@ void TriggerQueue::OnRuleChanged(const std::string& id) {
   for (auto& [uid, work] : work_) {
     const auto is_affected = [&](const Item& item) { return item.rule->id == id; };
     const auto is_gone = [&](const Item& item) { return item.rule->rule == nullptr; };
-    if (Revive(work, is_gone)) Schedule(uid, work);
+    Revive(work, is_gone);
+    if (std::ranges::any_of(work.waiting, is_gone)) Schedule(uid, work);
     if (std::ranges::any_of(work.failed, is_affected)) retries_.Hurry(uid);
   }
 }

@@ -148,7 +148,7 @@ class TriggerQueue {
   // Tries the failed work again now: all of it, or that of one trigger.
   void RetryFailed();
   void RetryFailed(const std::string& uid);
-  // Retries the failed work of the rule with this ID, and drops that of all removed rules.
+  // Retries the failed work of the rule with this ID, and drops the work of all removed rules.
   void OnRuleChanged(const std::string& id);
   // If the watch shows that the trigger is gone, drops the work that would find nothing to do.
   void ForgetDeleted(const std::string& uid);
@@ -259,8 +259,8 @@ class TriggerQueue {
   void RepeatChecks();
 
   static void Merge(std::vector<Item>& items, Item item);
-  // Moves the failed items that `which` selects to `work.waiting`. Returns whether there were any.
-  bool Revive(Work& work, const std::function<bool(const Item&)>& which);
+  // Moves the failed items that `which` selects to `work.waiting`.
+  void Revive(Work& work, const std::function<bool(const Item&)>& which);
   bool OutlivesTrigger(const std::string& uid, const Item& item) const;
   void Schedule(const std::string& uid, const Work& work);
   void Retry(const std::string& uid, const controllers::WorkQueue::Done& done);

@@ -84,8 +84,7 @@ void TriggerQueue::Merge(std::vector<Item>& items, Item item) {
   }
 }
 
-bool TriggerQueue::Revive(Work& work, const std::function<bool(const Item&)>& which) {
-  const std::size_t before = work.failed.size();
+void TriggerQueue::Revive(Work& work, const std::function<bool(const Item&)>& which) {
   for (Item& item : std::exchange(work.failed, {})) {
     if (!which(item)) {
       work.failed.push_back(std::move(item));
@@ -94,7 +93,6 @@ bool TriggerQueue::Revive(Work& work, const std::function<bool(const Item&)>& wh
     unkept_bytes_ -= std::exchange(item.unkept_bytes, 0);
     Merge(work.waiting, std::move(item));
   }
-  return work.failed.size() != before;
 }
 
 }  // namespace portcullis::background
