@@ -1,7 +1,11 @@
 // What must survive a crash, a time without a leader or a lost journal, in the simulated cluster.
 
+#include <algorithm>
+#include <cstddef>
 #include <cstdint>
+#include <ranges>
 #include <string>
+#include <vector>
 
 #include "example.h"
 #include "model.h"
@@ -79,12 +83,27 @@ void TheSwitchHoldsEveryDeletionThatIsDue(Example& e) {
   Expect(e.ValueOf("data", 2) == "gone" && e.Held() == due);
 }
 
+// The object has outlived its policy, whose last version is unknown.
+void APolicyThatReturnsAfterTheSwitchHoldsNothing(Example& e) {
+  e.Begin({.budget = true});
+  e.Do(kExpireHistory);
+  e.DoAtOnce({{kDeletePolicy, 0, "budget", 4 * kResyncPeriod}});
+  e.StopPredicting();
+  Expect(ListedNames(e.cluster(), BacklogState::kUnclaimed).contains("budget-web-1"));
+  e.cluster().StopReplicas();
+  e.Do(kRecreatePolicy, 1);
+  e.Start();
+  e.cluster().RunFor(kResyncPeriod);
+  Expect(e.Held().empty());
+}
+
 }  // namespace
 
 void RunLeaderChangeExamples() {
   for (const auto run :
        {AHoldOutlastsACrashJustAfterAHandover, AnEditedPasswordOutlastsATakeoverAndALostJournal,
-        TheSwitchHoldsEveryDeletionThatIsDue, ANewTriggerLeavesWhatWasAppliedWithoutALeader}) {
+        TheSwitchHoldsEveryDeletionThatIsDue, ANewTriggerLeavesWhatWasAppliedWithoutALeader,
+        APolicyThatReturnsAfterTheSwitchHoldsNothing}) {
     Example example;
     run(example);
   }

@@ -239,6 +239,10 @@ bool TriggerController::WouldMissDeletions() const {
 }
 
 void TriggerController::NoteEndOfPrediction() {
+  // A rule whose removal has ended has no deletion to hold, also if it returns later.
+  for (auto& [id, record] : checkpoint_.rules) {
+    if (record.has_ended && prediction().HasJustEnded(record)) record.was_predicted = false;
+  }
   if (std::ranges::none_of(rules_,
                            [](const auto& item) { return item.second->holds_due_deletions; }))
     return;
