@@ -97,13 +97,28 @@ void APolicyThatReturnsAfterTheSwitchHoldsNothing(Example& e) {
   Expect(e.Held().empty());
 }
 
+// The watch can show the rule's own write before its answer has arrived.
+void AnOrderlyStopRepeatsNoMutation(Example& e) {
+  e.BeginAsGiven({.restart = true});
+  for (std::uint64_t wait = 0; wait != 60; ++wait) {
+    const std::size_t first = e.cluster().server().log().size();
+    e.DoAtOnce({{kDelete, 2, "data", 0}, {kCreate, 2, "data", wait / 2}});
+    e.Restart();
+    const auto is_mutation = [](const Write& write) {
+      return IsByControllers(write) && write.Key() == TriggerKey(2);
+    };
+    const std::vector<Write>& log = e.cluster().server().log();
+    Expect(std::ranges::count_if(log | std::views::drop(first), is_mutation) == 1);
+  }
+}
+
 }  // namespace
 
 void RunLeaderChangeExamples() {
   for (const auto run :
        {AHoldOutlastsACrashJustAfterAHandover, AnEditedPasswordOutlastsATakeoverAndALostJournal,
         TheSwitchHoldsEveryDeletionThatIsDue, ANewTriggerLeavesWhatWasAppliedWithoutALeader,
-        APolicyThatReturnsAfterTheSwitchHoldsNothing}) {
+        APolicyThatReturnsAfterTheSwitchHoldsNothing, AnOrderlyStopRepeatsNoMutation}) {
     Example example;
     run(example);
   }

@@ -548,9 +548,10 @@ bool TriggerController::Drain() {
   if (!queue_) return true;
   queue_->Stop();
   if (inbox_) inbox_->Stop();
-  if (queue_->running() == 0) Save();
+  const bool is_idle = queue_->running() == 0 && !triggers_.has_unreported_change();
+  if (is_idle) Save();
   // A request that has run must leave the journal, or the next leader would run it again.
-  return queue_->running() == 0 && store_->Drain() && !is_saving_ && !kept_->IsSaving() &&
+  return is_idle && store_->Drain() && !is_saving_ && !kept_->IsSaving() &&
          !(inbox_ && inbox_->IsHandling());
 }
 

@@ -91,6 +91,8 @@ class TriggerWatches {
   // Returns the time and resourceVersion up to which all changes of the resource have been
   // reported, so that the next leader can resume there. Returns nullopt while that is not certain.
   std::optional<Moment> Progress(const std::string& path) const;
+  // Returns whether a change waits for the response to our own write, which delays Progress.
+  bool has_unreported_change() const { return !held_.empty(); }
   const TriggerDefinitions& definitions() const { return definitions_; }
 
  private:
