@@ -107,7 +107,8 @@ class Cluster::Transport final : public net::HttpTransport {
     if (!http.new_connection && replica.silent_connections != 0 &&
         cluster_.now() < replica.silent_until) {
       --replica.silent_connections;
-      cluster_.Note(Kind::kSwallowedCall);
+      cluster_.observations_.disruptions.push_back(
+          {Kind::kSwallowedCall, cluster_.now(), cluster_.now() + http.idle_timeout});
     } else if (!replica.is_cut_off)
       scheduler.After(1 + scheduler.dice().Below(4),
                       [&cluster = cluster_, call] { cluster.Receive(call); });

@@ -63,6 +63,7 @@ struct Disruption {
   };
   Kind kind = Kind::kFailedCall;
   std::uint64_t time = 0;
+  std::uint64_t deadline = 0;  // when a swallowed call times out
 };
 
 // What a replica has learnt from one answer to a list or a watch.

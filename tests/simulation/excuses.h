@@ -30,7 +30,7 @@ class Excuses {
   bool MayRepeat(const Write& write, std::uint64_t now) const {
     constexpr std::uint64_t kUntilCheckpoint = 16'000;
     const std::uint64_t sent = write.request.sent_at;
-    const bool has_fault = IsCutOffAt(sent) ||
+    const bool has_fault = IsCutOffAt(sent) || IsStuckUntilStop(sent, sent) ||
                            Has({kFailedCall, kCrash}, sent, std::min(now, sent + kUntilCheckpoint));
     // Renewals that have failed before the write can end the leader's term just after it.
     const bool has_lost_lease = Has({kFailedCall}, sent - kUntilRetried, sent) &&
@@ -216,11 +216,9 @@ class Excuses {
   // Whether the job for a change at `time`, which was `due`, may have waited for a call that a
   // silent connection had swallowed, and a replica has stopped before that call could be repeated.
   bool IsStuckUntilStop(std::uint64_t time, std::uint64_t due) const {
-    constexpr std::uint64_t kUntilTimedOut = 17'000;
     return std::ranges::any_of(observations_.disruptions, [&](const Disruption& call) {
       return call.kind == kSwallowedCall && call.time <= due + kUnderWay &&
-             Has({kCrash, kRestart}, std::max(time, call.time),
-                 call.time + kUntilTimedOut + kUntilRetried);
+             Has({kCrash, kRestart}, std::max(time, call.time), call.deadline + kUntilRetried);
     });
   }
 
