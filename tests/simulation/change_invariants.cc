@@ -49,7 +49,7 @@ class ChangeJudge {
         continue;
       if (verdict.Allow("left: it was merged into a rule that has no request for its trigger",
                         RuleOf(object) == "password" && is_listed(BacklogState::kUnclaimed) &&
-                            !apps_.at(TriggerUidOf(object)).has_owner))
+                            LacksRequestOfCreation(apps_.at(TriggerUidOf(object)), listing)))
         continue;
       if (is_listed(BacklogState::kUnclaimed) && LooksLikeCopy(object)) continue;
       if (apps_.at(TriggerUidOf(object)).deleted == 0) {
@@ -294,16 +294,26 @@ class ChangeJudge {
     }
   }
 
+  bool IsBindingWithoutRequest(const Value& object, const Listing& listing) {
+    if (object.StringAt("kind") != "RoleBinding" || IsShared(object)) return false;
+    const std::uint64_t created = objects_.at(UidOf(object)).created;
+    return verdict.Recognise(
+        KnownOutcome::kBindingWithoutRequest,
+        ListedAs(BacklogState::kUnclaimed, listing).contains(Described(object)) &&
+            excuses_.MayBeUnrecorded(created, cluster_.now()) && HasPolicyWriteNear(created));
+  }
+
+  bool LacksRequestOfCreation(const App& app, const Listing& listing) {
+    const Value owner =
+        cluster_.server().Find(Fill("rolebindings/%1/owner-%2", {app.ns, app.name}));
+    return !app.has_owner || IsBindingWithoutRequest(owner, listing);
+  }
+
   void CheckFollows(const std::string& key, const Value& object, const Listing& listing) {
     const ChangeActor::Policy& policy = actor_.PolicyFor(RuleOf(object));
     const bool is_current = object.StringAt("kind") != "ConfigMap" ||
                             MapAt(object, "data").StringAt("v") == policy.revision;
     if (PolicyOf(object) == policy.name && is_current) return;
-    const std::uint64_t created = objects_.at(UidOf(object)).created;
-    const bool lacks_request =
-        object.StringAt("kind") == "RoleBinding" && !IsShared(object) &&
-        ListedAs(BacklogState::kUnclaimed, listing).contains(Described(object)) &&
-        excuses_.MayBeUnrecorded(created, cluster_.now()) && HasPolicyWriteNear(created);
     const App& trigger = apps_.at(TriggerUidOf(object));
     const auto is_refusal = [&](const background::Backlog::Item& item) {
       return item.state == BacklogState::kFailed &&
@@ -313,7 +323,7 @@ class ChangeJudge {
     const bool awaits_replacement = PolicyOf(object) != policy.name && trigger.ns == "team-0" &&
                                     !cluster_.server().Find("policies/team-0/rival").is_null() &&
                                     std::ranges::any_of(listing, is_refusal);
-    if (!verdict.Recognise(KnownOutcome::kBindingWithoutRequest, lacks_request) &&
+    if (!IsBindingWithoutRequest(object, listing) &&
         !verdict.Recognise(KnownOutcome::kRefusedReplacement, awaits_replacement))
       verdict.Break(12, key + " does not follow its new rule");
   }
