@@ -54,13 +54,6 @@ class Excuses {
            Has({kNewLeader}, time, now);
   }
 
-  // Whether a new leader has started since a trigger was deleted. The journal has nothing on an
-  // object that has outlived its trigger, so the next trigger then adopts it as it is, like one
-  // from a backup.
-  bool MayAdoptUnseen(std::uint64_t deleted, std::uint64_t now) const {
-    return Has({kNewLeader}, deleted, now);
-  }
-
   bool HasNewLeaderBetween(std::uint64_t from, std::uint64_t to) const {
     return Has({kNewLeader}, from, to);
   }

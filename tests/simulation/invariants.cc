@@ -16,6 +16,7 @@
 #include "go/encoding.h"
 #include "json/json.h"
 #include "kube/reflector.h"
+#include "random_draws.h"
 #include "rare_outcomes.h"
 #include "report_invariants.h"
 
@@ -100,11 +101,6 @@ class Judge : private Model {
   Verdict verdict;
 
  private:
-  // Whether new random values are called for.
-  struct Credit {
-    unsigned unused = 0;       // causes that have had no draw
-    std::vector<Write> draws;  // that have not been repeated
-  };
   bool Excuse(const std::string& outcome, bool applies) { return verdict.Excuse(outcome, applies); }
   // `state` is that of the list of triggers. `cause` is empty if the history has none.
   void NeedCause(const std::string& key, const std::string& state, std::string_view cause) {
@@ -136,8 +132,6 @@ class Judge : private Model {
     if (Find(kSourceKey).is_null()) source_missing_ = now_;
   }
 
-  void AddCredit(const std::string& key) { ++credits_[key].unused; }
-
   void NoteUsersWrite(const Write& write) {
     const std::string key = write.Key();
     const Value object = write.object();
@@ -156,7 +150,7 @@ class Judge : private Model {
       lost_.erase(key);
       life = {.is_ours = true, .began = now_, .claimed = now_, .is_restored = true};
       life.saved = MapAt(object, "data");
-      if (IsReleased(object)) AddCredit(key);
+      if (IsReleased(object)) draws_.AddCause(key);
     } else if (write.before.is_null()) {
       const auto lost = lost_.extract(key);
       if (!lost.empty()) life = lost.mapped();
@@ -173,7 +167,7 @@ class Judge : private Model {
       if (!life.has_edit) life.edited = now_;
       life.has_edit = life.has_edit || ChangesData(write);
       life.is_applied = life.is_applied || write.request.user == kApplyingUser;
-      if (IsReleased(object)) AddCredit(key);
+      if (IsReleased(object)) draws_.AddCause(key);
     }
   }
 
@@ -183,33 +177,16 @@ class Judge : private Model {
         "secrets/shop/password-" + std::string(MetadataField(write.object(), "name"));
     if (write.after.is_null()) deleted_triggers_.insert(uid);
     if (write.after.is_null() || !write.subresource.empty()) return;
-    AddCredit(write.Key());
+    draws_.AddCause(write.Key());
     if (write.before.is_null()) {
       creators_[uid] = write.request.user;
       return;
     }
-    if (setup_.password != Form::kOperations) AddCredit(password);
+    if (setup_.password != Form::kOperations) draws_.AddCause(password);
     for (const std::string_view rule : kSynchronizedRules) {
       if (Matches(rule, write.before) && !Matches(rule, write.after))
         ended_by_request_.emplace(rule, uid);
     }
-  }
-
-  void UseCredit(const Write& write, int invariant) {
-    Credit& credit = credits_[write.Key()];
-    const auto repeated = std::ranges::find_if(
-        credit.draws, [&](const Write& draw) { return excuses_.MayRepeat(draw, now_); });
-    if (credit.unused != 0) {
-      --credit.unused;
-    } else if (Excuse("random values are drawn again", repeated != credit.draws.end())) {
-      credit.draws.erase(repeated);
-    } else if (!verdict.Recognise(
-                   KnownOutcome::kMutationRunsThrice,
-                   write.resource->plural == "deployments" && !credit.draws.empty() &&
-                       excuses_.IsBetweenCrashAndRestart(credit.draws.back(), now_))) {
-      Break(invariant, write.Key() + " has got new random values without a cause");
-    }
-    credit.draws.push_back(write);
   }
 
   void CheckSender(const Write& write) {
@@ -232,10 +209,11 @@ class Judge : private Model {
     if (LabelsOf(write.object()).Find("tenant") != nullptr)
       return Break(8, "a namespaced policy has written " + write.Key());
     if (resource == "deployments" && setup_.restart && !write.after.is_null())
-      return UseCredit(write, 4);
+      return draws_.Check(write, 4);
     const std::string rule = RuleOf(write.object());
     if (write.before.is_null()) {
       lives_[UidOf(write.after)] = {.is_ours = true, .began = now_, .claimed = now_};
+      lives_[UidOf(write.after)].is_unanswered = observations_.unanswered.contains(write.version);
       if (!HasPolicy(PolicyOf(write.after))) late_objects_.insert(UidOf(write.after));
       lost_.erase(write.Key());
       const std::string name(MetadataField(write.after, "name"));
@@ -261,16 +239,18 @@ class Judge : private Model {
       if (std::exchange(life.has_edit, false) && KeepsEdits(rule, write.before) && keeps_trigger &&
           !IsReleased(write.before) && !(lacks_key && (is_takeover || MayBeUnknown(life))))
         Break(1, write.Key() + " loses an edit that its rule keeps");
-      if (rule == "password" && !lacks_key) UseCredit(write, 3);
+      if (rule == "password" && !lacks_key) draws_.Check(write, 3);
       held_at_switch_.erase(UidOf(write.before));
       updates_held_at_switch_.erase(UidOf(write.before));
     }
     if (is_takeover) {
+      // The journal has nothing on an object that has outlived its trigger, so under a new leader
+      // the next trigger adopts it as it is.
       life.is_adopted_unseen =
           life.is_edited &&
           (life.is_adopted_unseen || excuses_.MayBeUnrecorded(life.claimed, now_) ||
            (!keeps_trigger &&
-            excuses_.MayAdoptUnseen(deletions_[TriggerUidOf(write.before)], now_)));
+            excuses_.HasNewLeaderBetween(deletions_[TriggerUidOf(write.before)], now_)));
       if (life.AwaitsTakeover()) life.adopted = MapAt(write.before, "data");
       life.is_taken_over = true;
       life.claimed = now_;
@@ -445,7 +425,9 @@ class Judge : private Model {
       if (needs_excuse &&
           (MayBeUnrecorded(life) ||
            verdict.Recognise(KnownOutcome::kBriefTakeover,
-                             IsBriefTakeover(life, deletions_[TriggerUidOf(object)], excuses_))))
+                             IsBriefTakeover(life, deletions_[TriggerUidOf(object)], excuses_)) ||
+           verdict.Recognise(KnownOutcome::kUnansweredSlowCreation,
+                             IsUnansweredSlowCreation(object, life, deletions_, excuses_))))
         return;
       return NeedCause(key, "unclaimed", cause);
     }
@@ -483,6 +465,7 @@ class Judge : private Model {
   const Observations& observations_;
   const Excuses excuses_;
   Causes causes_;
+  RandomDraws draws_{excuses_, verdict};
   bool predicts_;
   std::set<std::string> held_at_switch_;          // UIDs
   std::set<std::string> updates_held_at_switch_;  // some of those
@@ -490,7 +473,6 @@ class Judge : private Model {
   std::set<std::string> excluded_objects_;  // or just after it had come back without their trigger
   std::uint64_t now_ = 0;
   std::map<std::string, Life> lives_;               // by UID
-  std::map<std::string, Credit> credits_;           // by key
   std::map<std::string, Life> lost_;                // by key: what a user has deleted
   std::map<std::string, std::uint64_t> deletions_;  // by users; by key and by UID
   std::map<std::string, std::uint64_t> unwanted_;   // by key: when it last was
@@ -504,6 +486,20 @@ class Judge : private Model {
   std::map<std::uint64_t, std::string_view> checkpoints_;  // packed, by time
   std::map<std::uint64_t, int> holders_;                   // of the Lease, by time
 };
+
+// A recorded request that keeps failing is tried at growing intervals, and only such an attempt
+// finds its trigger gone. Returns whether the write can be the policy's status after that.
+bool EndsFailureOfDeletedTrigger(const Write& write, const Listing& before, ApiServer& server) {
+  const auto has_failed = [&](const background::Backlog::Item& item) {
+    const auto is_trigger = [&item](const auto& one) {
+      return Described(one.second) == item.object;
+    };
+    return item.state == BacklogState::kFailed &&
+           background::PolicyKey::OfRule(item.rule).name == MetadataField(write.object(), "name") &&
+           std::ranges::none_of(server.objects(), is_trigger);
+  };
+  return write.subresource == "status" && std::ranges::any_of(before, has_failed);
+}
 
 }  // namespace
 
@@ -521,14 +517,17 @@ Verdict Simulate(const History& history, std::uint64_t seed, telemetry::Log& log
 
   Judge judge(history.setup, cluster.observations());
   std::size_t seen = 0;
-  const auto expect_no_write = [&](int invariant, const std::string& when) {
+  const auto expect_no_write = [&](int invariant, const std::string& when,
+                                   const Listing& before = {}) {
     for (; seen < writes.size(); ++seen) {
       const Write& write = writes[seen];
       judge.See(write);
       // A new leader reports a failure again, in the policy's status and the trigger's report.
       const bool is_reported_again = invariant == 6 && (write.subresource == "status" ||
                                                         write.resource->plural == "policyreports");
-      if (invariant != 0 && !IsInternal(write) && !is_reported_again)
+      if (invariant != 0 && !IsInternal(write) && !is_reported_again &&
+          !judge.verdict.Allow("failed: only a late retry finds its trigger gone",
+                               EndsFailureOfDeletedTrigger(write, before, cluster.server())))
         judge.Break(invariant, write.Key() + " is written " + when);
     }
   };
@@ -540,8 +539,9 @@ Verdict Simulate(const History& history, std::uint64_t seed, telemetry::Log& log
     const bool is_disrupted = cluster.observations().disruptions.size() != disruptions;
     cluster.RunFor(kUntilRest + (is_disrupted ? kLongestCall : 0));
     expect_no_write(0, {});
+    const Listing before = cluster.Listed();
     cluster.RunFor(kResyncPeriod + 2000);
-    expect_no_write(5, "long after the last change and fault");
+    expect_no_write(5, "long after the last change and fault", before);
     judge.CheckAtRest(cluster.Listed(), cluster.now());
   };
   const auto restart = [&](const std::string& occasion, bool stops_predicting) {
