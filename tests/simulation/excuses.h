@@ -127,7 +127,6 @@ class Excuses {
 
   // Whether the leader may not have acted yet at `now` on a change, because its watch is late.
   bool MayBeUnwatched(std::uint64_t changed, std::uint64_t now) const {
-    constexpr std::uint64_t kLongestLag = 2700;
     return changed + kLongestLag + kUnderWay >= now || MayCreateOnOldState(changed, now);
   }
 
@@ -203,14 +202,18 @@ class Excuses {
   // A few slow calls.
   static constexpr std::uint64_t kUnderWay = 1000;
 
+  // How late a watch can be while watches lag.
+  static constexpr std::uint64_t kLongestLag = 2700;
+
   // A late watch, or one that starts again after a failure.
   static constexpr std::uint64_t kUntilRetried = 6000;
 
   // Whether the job for a change at `time`, which was `due`, may have waited for a call that a
   // silent connection had swallowed, and a replica has stopped before that call could be repeated.
   bool IsStuckUntilStop(std::uint64_t time, std::uint64_t due) const {
+    const std::uint64_t begun = due + kUnderWay + (observations_.has_lagged ? kLongestLag : 0);
     return std::ranges::any_of(observations_.disruptions, [&](const Disruption& call) {
-      return call.kind == kSwallowedCall && call.time <= due + kUnderWay &&
+      return call.kind == kSwallowedCall && call.time <= begun &&
              Has({kCrash, kRestart}, std::max(time, call.time), call.deadline + kUntilRetried);
     });
   }
