@@ -174,6 +174,30 @@ void ASourceThatReturnsToAListOfAllNamespacesKeepsItsClone(Example& e) {
   ExpectThatAReturningSourceKeepsItsClone(e, "ServiceAccount", "serviceaccounts", policy);
 }
 
+// A lookup can be wrong for a moment, so its result alone deletes nothing.
+void AChangedLookupDeletesNothingUntilTheTriggerChanges(Example& e) {
+  e.BeginAsGiven({});
+  e.cluster().Create(R"({"kind":"ConfigMap","metadata":{"namespace":"vault","name":"teams"},
+      "data":{"red":"","blue":""}})");
+  e.cluster().Create(R"x({"apiVersion":"policies.kyverno.io/v1","kind":"GeneratingPolicy",
+      "metadata":{"name":"teams"},"spec":{"evaluation":{"synchronize":{"enabled":true}},
+      "matchConstraints":{"resourceRules":[{"apiGroups":["apps"],"apiVersions":["v1"],
+        "resources":["deployments"],"operations":["CREATE","UPDATE"]}]},
+      "variables":[
+        {"name":"teams","expression":"dyn(resource.Get('v1', 'configmaps', 'vault', 'teams'))"}],
+      "generate":[{"expression":"generator.Apply('shop', variables.teams.data.map(team, )x"
+                     R"x({'apiVersion': dyn('v1'), 'kind': dyn('Secret'), )x"
+                     R"x('metadata': dyn({'name': team})}))"}]}})x");
+  e.cluster().RunFor(kUntilListed);
+  e.Do(kUpdate, 0);
+  e.cluster().Patch("configmaps/vault/teams", R"({"data":{"red":null}})");
+  e.cluster().RunFor(3 * kResyncPeriod);
+  Expect(Exists(e, "secrets/shop/red"));
+  Expect(ListedNames(e.cluster(), BacklogState::kUnclaimed) == Names{"red"});
+  e.Do(kUpdate, 0);
+  Expect(!Exists(e, "secrets/shop/red") && Exists(e, "secrets/shop/blue"));
+}
+
 }  // namespace
 
 void RunDeletionExamples() {
@@ -182,7 +206,8 @@ void RunDeletionExamples() {
         TurningSynchronizeOffCancelsADeletion, DeletingTheCrdDuringTheGracePeriodKeepsTheObjects,
         ARemovedRuleDeletesOnlyItsOwnObjectsAndRetriesARefusal,
         ASourceThatReturnsToACloneListKeepsItsClone,
-        ASourceThatReturnsToAListOfAllNamespacesKeepsItsClone}) {
+        ASourceThatReturnsToAListOfAllNamespacesKeepsItsClone,
+        AChangedLookupDeletesNothingUntilTheTriggerChanges}) {
     Example example;
     run(example);
   }

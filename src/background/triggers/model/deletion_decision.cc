@@ -30,6 +30,8 @@ bool IsObsolete(const Situation& s) {
   if (s.result == RuleResult::kNoMatchByOwnOutput) return false;
   // An object that has only dropped out of a `foreach` stays.
   if (s.Matches() && s.form == Form::kLoop) return false;
+  // A result that depends on a lookup, the time or random values may be wrong for a moment. It
+  // counts only once the trigger or the rule has changed too.
   const bool is_steady =
       IsAnyOf(s.result, RuleResult::kOthers, RuleResult::kNoMatch, RuleResult::kNoMatchByNamespace);
   if (s.matches_every_request &&

@@ -30,7 +30,8 @@ struct UnwantedObject {
 
   // A user has applied a manifest to the object while no rule generated it.
   bool is_taken_by_user = false;
-  // A user has edited the object, and it is in a grace period.
+  // The object is in a grace period, and a user has edited it. For an RBAC object, only a manifest
+  // counts.
   bool is_edited_in_grace = false;
   // A user has applied a manifest that changes more than the metadata.
   bool has_users_content = false;

@@ -53,6 +53,10 @@ TEST(DeletionDecisionTest, FollowsTheTableOfTheManual) {
   EXPECT_EQ(StepOf(AtResync()), Treated::kDeleteAfterGrace);
   EXPECT_EQ(StepOf(Claim(AtResync())), Treated::kKeep);
 
+  UnwantedObject looked_up = AtResync();
+  looked_up.situation.result = Situation::Result::kOthersByLookup;
+  EXPECT_EQ(StepOf(Binding(looked_up)), Treated::kLeave);
+
   UnwantedObject clone = AtResync();
   clone.situation.source = Situation::Source::kMissing;
   EXPECT_EQ(StepOf(clone), Treated::kDeleteAfterGrace);
