@@ -73,8 +73,10 @@ class ShareJudge {
       elected_milliseconds_ = write.time;
     if (IsAmong(write, background::kRequestShards)) SeeRecords(write);
     if (IsAmong(write, background::kOriginShards)) stored_requests_[write.Key()] = write.after;
-    if (write.resource->plural.ends_with("policies") && write.subresource.empty())
+    if (write.resource->plural.ends_with("policies") && write.subresource.empty()) {
       policy_change_ = &write;
+      policy_creations_.emplace(MetadataField(write.object(), "name"), write.version);
+    }
     if (write.resource->group == "apps") {
       if (write.before.is_null()) workloads_[UidOf(write.after)] = {&write, nullptr};
       if (write.after.is_null()) workloads_.at(UidOf(write.before)).deletion = &write;
@@ -120,9 +122,12 @@ class ShareJudge {
     const bool has_other_policy = HasOtherPolicy(workload, part);
     const bool policy_never_changes =
         has_other_policy && workload.creation->resource->plural == "statefulsets";
+    const Write& made = *parts_.at(UidOf(part)).creation;
+    const bool is_inherited =
+        !has_other_policy && made.version < policy_change_->version &&
+        workload.creation->version > policy_creations_.at(PolicyOf(made.after));
     return workload.creation->version > policy_change_->version || policy_never_changes ||
-           (!has_other_policy &&
-            parts_.at(UidOf(part)).creation->version < policy_change_->version);
+           is_inherited;
   }
 
   void CheckDeletion(const Write& write) {
@@ -265,6 +270,8 @@ class ShareJudge {
   std::map<std::string, Part> parts_;          // by UID
   // The last write of a policy.
   const Write* policy_change_ = nullptr;
+  // The resourceVersion with which each policy was created, by name.
+  std::map<std::string, std::int64_t> policy_creations_;
   // The write that first recorded a request for each workload, by UID.
   std::map<std::string, const Write*> records_;
   // Each Secret of the journal in which rules store their requests.
