@@ -55,8 +55,7 @@ class ChangeJudge {
       if (apps_.at(TriggerUidOf(object)).deleted == 0) {
         CheckFollows(key, object, listing);
       } else if (!is_listed(BacklogState::kUnclaimed) ||
-                 !(MayOutliveTrigger(object) || HasPassedToDeletedHeir(object) ||
-                   IsUnansweredSlowCreation(object))) {
+                 !(MayOutliveTrigger(object) || HasPassedToDeletedHeir(object))) {
         verdict.Break(14, key + " outlives its trigger");
       }
     }
@@ -240,17 +239,6 @@ class ChangeJudge {
         RuleOf(object) == "access" && deleted <= known.labelled &&
             excuses_.MayBeUnwatched(deleted, known.labelled) &&
             cluster_.observations().unanswered.contains(known.labelled_version));
-  }
-
-  // The leader knows neither from the answer nor from the managedFields that it made the object.
-  bool IsUnansweredSlowCreation(const Value& object) {
-    const Generated& known = objects_.at(UidOf(object));
-    const std::uint64_t deleted = apps_.at(TriggerUidOf(object)).deleted;
-    return verdict.Recognise(
-        KnownOutcome::kUnansweredSlowCreation,
-        known.labelled == known.created && MayPassForCopy(object) &&
-            cluster_.observations().unanswered.contains(known.labelled_version) &&
-            excuses_.MayRetry(known.created, deleted));
   }
 
   // Whether a policy may have changed before a leader could act on what happened at `time`.

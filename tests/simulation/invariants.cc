@@ -213,7 +213,6 @@ class Judge : private Model {
     const std::string rule = RuleOf(write.object());
     if (write.before.is_null()) {
       lives_[UidOf(write.after)] = {.is_ours = true, .began = now_, .claimed = now_};
-      lives_[UidOf(write.after)].is_unanswered = observations_.unanswered.contains(write.version);
       if (!HasPolicy(PolicyOf(write.after))) late_objects_.insert(UidOf(write.after));
       lost_.erase(write.Key());
       const std::string name(MetadataField(write.after, "name"));
@@ -425,9 +424,7 @@ class Judge : private Model {
       if (needs_excuse &&
           (MayBeUnrecorded(life) ||
            verdict.Recognise(KnownOutcome::kBriefTakeover,
-                             IsBriefTakeover(life, deletions_[TriggerUidOf(object)], excuses_)) ||
-           verdict.Recognise(KnownOutcome::kUnansweredSlowCreation,
-                             IsUnansweredSlowCreation(object, life, deletions_, excuses_))))
+                             IsBriefTakeover(life, deletions_[TriggerUidOf(object)], excuses_))))
         return;
       return NeedCause(key, "unclaimed", cause);
     }

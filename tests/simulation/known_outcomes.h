@@ -23,19 +23,23 @@ enum class KnownOutcome : std::uint8_t {
   kBindingAfterSplit,
   kRefusedReplacement,
   kLeftoverForTenant,
-  kUnansweredSlowCreation,
   kBindingOfFailingSuccessor,
   kBindingOfFailingHeir,
   kCount
 };
 
 inline constexpr std::array<std::string_view, static_cast<std::size_t>(KnownOutcome::kCount)>
-    kKnownOutcomeNames = {"brief-takeover",           "failing-policy-delays-deletion",
-                          "lookalike-annotation",     "mutation-runs-thrice",
-                          "binding-without-request",  "throttled-revocation",
-                          "binding-of-deleted-heir",  "binding-after-split",
-                          "refused-replacement",      "leftover-for-tenant",
-                          "unanswered-slow-creation", "binding-of-failing-successor",
+    kKnownOutcomeNames = {"brief-takeover",
+                          "failing-policy-delays-deletion",
+                          "lookalike-annotation",
+                          "mutation-runs-thrice",
+                          "binding-without-request",
+                          "throttled-revocation",
+                          "binding-of-deleted-heir",
+                          "binding-after-split",
+                          "refused-replacement",
+                          "leftover-for-tenant",
+                          "binding-of-failing-successor",
                           "binding-of-failing-heir"};
 
 // A known outcome that becomes common is a new fault.

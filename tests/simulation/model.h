@@ -106,7 +106,6 @@ struct Life {
   bool is_users = false;           // because of that, so that no rule may take it back
   bool may_keep_metadata = false;  // it was edited before the prediction was turned off
   bool has_dormant_hold = false;   // it was then unclaimed too, so its next trigger finds the edit
-  bool is_unanswered = false;      // the answer to its creation was lost
 
   bool AwaitsTakeover() const { return is_restored && !is_taken_over; }
 };

@@ -5,8 +5,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
-#include <string>
 
 #include "background/policy_key.h"
 #include "excuses.h"
@@ -19,17 +17,6 @@ inline bool IsBriefTakeover(const Life& life, std::uint64_t deleted, const Excus
   constexpr std::uint64_t kBrief = 2000;
   return life.is_taken_over && deleted + kBrief >= life.claimed &&
          deleted <= life.claimed + kBrief && excuses.HasFailedCallNear(life.claimed);
-}
-
-// `deletions` says when users have deleted objects, by UID.
-inline bool IsUnansweredSlowCreation(const Value& object, const Life& life,
-                                     const std::map<std::string, std::uint64_t>& deletions,
-                                     const Excuses& excuses) {
-  const auto went_before_retry = [&](const std::string& uid) {
-    return deletions.contains(uid) && excuses.MayRetry(life.began, deletions.at(uid));
-  };
-  return life.is_unanswered && MayPassForCopy(object) &&
-         (went_before_retry(TriggerUidOf(object)) || went_before_retry(SourceUidOf(object)));
 }
 
 // The ConfigMap is listed as `deleting`. Returns whether a GeneratingPolicy, which may generate any

@@ -410,6 +410,21 @@ void ObjectsThatNoWatchHasShownAreForgottenWithTheirTrigger() {
   Expect(!pending.contains("a deleted object"));
 }
 
+// The slow admission makes the claim look like a copy, and its trigger is gone before a retry.
+void AClaimGoesWithItsTriggerAfterASlowCreationWithoutAnAnswer() {
+  SharedData c({});
+  c.DelayWrites([](const Value& object) -> std::uint64_t {
+    return object.StringAt("kind") == "PersistentVolumeClaim" ? 3 * kPromptMilliseconds : 0;
+  });
+  c.Remove(c.Add(), 2 * kPromptMilliseconds - 100);
+  c.Disturb({.lost_answers = 100});
+  while (c.server().Find(kSharedClaim).is_null()) c.RunFor(1);
+  c.Heal();
+  Expect(MayPassForCopy(c.server().Find(kSharedClaim)));
+  c.RunFor(kResyncPeriod);
+  Expect(c.Uids().empty());
+}
+
 // A rejected request stays in the journal for 40 seconds.
 void ARejectedRequestDelaysNoDeletion() {
   SharedData c({.reads_requester = true});
@@ -470,6 +485,7 @@ void RunShareExamples() {
   ABrokenWatchDelaysTheEndOfAccessByAtMostAMinute();
   ABindingOfAFailingRunFollowsARenamedPolicy();
   ObjectsThatNoWatchHasShownAreForgottenWithTheirTrigger();
+  AClaimGoesWithItsTriggerAfterASlowCreationWithoutAnAnswer();
   ARejectedRequestDelaysNoDeletion();
   AHangingWebhookDelaysNoOtherRule();
 }

@@ -59,7 +59,6 @@ class TeamJudge {
     std::string user;                 // who has created it
     std::string namespace_uid;
     std::uint64_t created = 0;
-    bool is_unanswered = false;  // the answer to its creation was lost
     std::uint64_t deleted = 0;
     bool is_terminating = false;
 
@@ -101,7 +100,6 @@ class TeamJudge {
       one.user = write.request.user;
       if (!one.ns.empty()) one.namespace_uid = uids_.at("namespaces//" + one.ns);
       one.created = write.time;
-      one.is_unanswered = cluster_.observations().unanswered.contains(write.version);
       if (IsByControllers(write)) CheckCreation(one, TriggerUidOf(write.after));
     }
     one.is_terminating = background::IsTerminating(write.object());
@@ -180,10 +178,7 @@ class TeamJudge {
                MayPassForCopy(cluster_.server().Find(object.key)) &&
                excuses_.HasNewLeaderSince(object.created)) {
       ++verdict.allowances["unclaimed: it looks like a copy to a new leader"];
-    } else if (!verdict.Recognise(KnownOutcome::kUnansweredSlowCreation,
-                                  Lists(BacklogState::kUnclaimed, object.name, object) &&
-                                      MayPassForCopy(cluster_.server().Find(object.key)) &&
-                                      object.is_unanswered)) {
+    } else {
       verdict.Break(11, object.key + " outlives its source or policy");
     }
   }

@@ -83,6 +83,7 @@ void GeneratedObjects::Watch(const ResourcePtr& resource) {
                 IsAppliedByOthers(object),
                 HasManifestOfOthers(object),
                 CountsAsOriginal(*resource, object),
+                MayBeOriginal(object),
                 TriggerKindKey(GenerateLabel(object, "trigger-group"),
                                GenerateLabel(object, "trigger-kind"))};
   };
@@ -328,8 +329,12 @@ void GeneratedObjects::PairCreated(TriggerState& state) {
   if (state.maybe_created.empty()) return;
   for (Downstream& known : state.objects) {
     const Seen* seen = Find(known.ref);
-    if (known.pairing != PairingState::kUnpaired || seen == nullptr || !seen->is_original) continue;
-    if (state.maybe_created.erase(known.ref.Key()) != 0) SetPairing(known, PairingState::kPaired);
+    if (known.pairing != PairingState::kUnpaired || seen == nullptr || !seen->may_be_original ||
+        state.maybe_created.erase(known.ref.Key()) == 0)
+      continue;
+    SetPairing(known, PairingState::kPaired);
+    // A slow admission would otherwise make our own object pass for a copy.
+    if (!seen->is_original) known.is_confirmed = true;
   }
 }
 

@@ -149,6 +149,8 @@ class GeneratedObjects {
     bool has_manifest = false;
     // The result of CountsAsOriginal, which is false for a copy and for an object from a backup.
     bool is_original = false;
+    // The result of MayBeOriginal, which allows for a slow admission.
+    bool may_be_original = false;
     // A hash of the trigger's group and kind, or 0 if the labels name no kind.
     std::size_t trigger_kind = 0;
   };
