@@ -96,12 +96,12 @@ std::vector<Causes::Ending> Causes::EndingsOf(std::string_view rule, const Value
                                               const Life& life) const {
   std::vector<Ending> out = endings_;
   std::erase_if(out, [&](const Ending& one) {
-    // A backup brings back an object of a policy that has gone in the meantime.
-    const bool is_restored_late = life.is_restored && one.kind == Ending::Kind::kPolicy &&
-                                  !model_.HasPolicy(PolicyOf(object));
+    // A backup, or a leader with a late watch, makes an object of a policy that has gone.
+    const bool is_late = (life.is_restored || excuses_.MayBeUnwatched(one.time, life.began)) &&
+                         one.kind == Ending::Kind::kPolicy && !model_.HasPolicy(PolicyOf(object));
     return one.rule != rule ||
            (!one.trigger_uid.empty() && one.trigger_uid != TriggerUidOf(object)) ||
-           !(is_restored_late || excuses_.MayCreateOnOldState(one.time, life.began));
+           !(is_late || excuses_.MayCreateOnOldState(one.time, life.began));
   });
   return out;
 }
