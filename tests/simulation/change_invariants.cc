@@ -294,7 +294,8 @@ class ChangeJudge {
   bool LacksRequestOfCreation(const App& app, const Listing& listing) {
     const Value owner =
         cluster_.server().Find(Fill("rolebindings/%1/owner-%2", {app.ns, app.name}));
-    return !app.has_owner || IsBindingWithoutRequest(owner, listing);
+    const bool is_left = app.deleted == 0 && PolicyOf(owner) != actor_.PolicyFor("owner").name;
+    return !app.has_owner || (is_left && IsBindingWithoutRequest(owner, listing));
   }
 
   void CheckFollows(const std::string& key, const Value& object, const Listing& listing) {
