@@ -126,11 +126,9 @@ base::Result<Backlog> Backlog::Read(ClusterClient& client, const std::string& ns
       const ObjectRef trigger{
           resource, std::string(resource->kind == "Namespace" ? "" : request.StringAt("namespace")),
           std::string(request.StringAt("name"))};
-      for (const Value& rule : doc::Items(entry, "rules")) {
-        if (rule.is_string())
-          out.Add(BacklogState::kPending, std::string(rule.as_string()), trigger,
-                  "a recorded " + std::string(request.StringAt("operation")) + " request");
-      }
+      for (const std::string& rule : doc::StringsAt(entry, "rules"))
+        out.Add(BacklogState::kPending, rule, trigger,
+                "a recorded " + std::string(request.StringAt("operation")) + " request");
     }
   }
   return out;

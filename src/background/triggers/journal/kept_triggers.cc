@@ -67,9 +67,7 @@ base::Result<KeptTrigger> KeptTrigger::Parse(std::string_view text) {
                   static_cast<unsigned>(IntegerAt(root, {"causes"})),
                   std::string(root.StringAt("request")),
                   IntegerAt(root, {"order"})};
-  for (const Value& target : doc::Items(root, "finished")) {
-    if (target.is_string()) out.finished.emplace_back(target.as_string());
-  }
+  out.finished = doc::StringsAt(root, "finished");
   out.last_state = root.StringAt("lastState");
   return out;
 }
@@ -77,8 +75,6 @@ base::Result<KeptTrigger> KeptTrigger::Parse(std::string_view text) {
 std::string KeptTrigger::ToJson() const {
   base::Arena arena;
   const ApiResource resource = trigger.resource == nullptr ? ApiResource() : *trigger.resource;
-  doc::ListBuilder targets;
-  for (const std::string& target : finished) targets.Add(Value::String(target));
   const Value object = MapWithoutUnset(arena, {{"group", resource.group},
                                                {"version", resource.version},
                                                {"resource", resource.plural},
@@ -93,7 +89,7 @@ std::string KeptTrigger::ToJson() const {
                                                 {"causes", Value::Int(causes)},
                                                 {"request", request},
                                                 {"order", Value::Int(order)},
-                                                {"finished", targets.Build(arena)},
+                                                {"finished", doc::MakeStringList(arena, finished)},
                                                 {"lastState", last_state}}));
 }
 

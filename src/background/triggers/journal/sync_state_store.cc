@@ -81,9 +81,8 @@ void DecodeJournalPart(const std::string& text, JournalPart part, TriggerState& 
     case JournalPart::kBehind:
       marks.is_behind = true;
       marks.needs_comparison = !BoolAt(entry, {"compared"});
-      for (const Value& uid : doc::Items(entry, "edited")) {
-        if (uid.is_string()) marks.held_updates[std::string(uid.as_string())] = {true, 0};
-      }
+      for (const std::string& uid : doc::StringsAt(entry, "edited"))
+        marks.held_updates[uid] = {true, 0};
       for (const auto& [uid, source] : MapAt(entry, "stale").as_map())
         marks.held_updates[std::string(uid.as_string())] = {
             false, static_cast<std::uint64_t>(source.is_int() ? source.as_int() : 0)};

@@ -40,8 +40,7 @@ void GracePeriods::Begin(GracePeriod& period) {
 void GracePeriods::Learn(const PolicyEntry& policy, const Owner& owner, const RuleOutcome& outcome,
                          bool is_complete) {
   for (Downstream& object : states_.Edit(owner).objects) {
-    const auto due = std::ranges::find_if(
-        outcome.obsolete, [&](const auto& one) { return one.first.uid == object.uid; });
+    const auto due = outcome.obsolete.find(object.uid);
     const bool is_generated =
         object.grace && std::ranges::count(outcome.objects, object.uid, &Downstream::uid) != 0;
     if (due == outcome.obsolete.end() && (is_complete || is_generated)) object.grace.reset();

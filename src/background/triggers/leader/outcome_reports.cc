@@ -44,9 +44,8 @@ void ReportOutcome(EventRecorder& events, ReportQueue& reports, const ReportedRu
   };
   // A mutation that is skipped because its change is already there must not replace its earlier
   // result.
-  const bool is_news =
-      (!run.task.request.empty() || (run.task.causes & (kCreated | kUpdated)) != 0) &&
-      (rule.generates || !std::ranges::all_of(outcome.findings, is_plain_skip));
+  const bool is_news = run.task.IsFresh() &&
+                       (rule.generates || !std::ranges::all_of(outcome.findings, is_plain_skip));
   // A success that has neither a new request nor a write behind it only replaces an error in the
   // report, which an earlier leader may have put there.
   reports.Observe(run.trigger, {.catalog = run.catalog,

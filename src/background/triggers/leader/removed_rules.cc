@@ -326,7 +326,7 @@ std::map<std::string, Remnant> RemovedRules::RemnantsOf(const std::string& id) c
   generated_.ForEach(id, [&](const Owner& owner, const Downstream& one) {
     const auto may_want_it = [&](const auto& successor) {
       const TriggerRule& rule = *successor.first;
-      return rule.CanGenerate(one.ref.resource->group, one.ref.resource->kind) &&
+      return CanGenerateKindOf(rule, one) &&
              generated_.MayHaveTriggerOf(one.ref, *successor.second) &&
              (CannotTell(rule, owner, one) || WasOnlyKept(rule, owner, one));
     };

@@ -318,9 +318,8 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
     const Value after = VersionAfter(request, records, stored[ref.Path()]);
     compared.emplace_back(&request, after);
     if (disposal != Disposal::kHandle) continue;
-    for (const Value& id : doc::Items(record->entry, "excludedFrom")) {
-      if (id.is_string()) handled.insert(RivalKey(request).append(id.as_string()));
-    }
+    for (const std::string& id : doc::StringsAt(record->entry, "excludedFrom"))
+      handled.insert(RivalKey(request).append(id));
     PC_ASSIGN(const bool is_own, IsOwnRequest(env, request));
     // The trigger's UID comes from the request if possible, because the object in the cluster may
     // be a later one of the same name.

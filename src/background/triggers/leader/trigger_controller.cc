@@ -225,14 +225,12 @@ void TriggerController::ReconcileRule(const std::string& id,
   const std::shared_ptr<RuleState> state = found->second;
   const TriggerRule& rule = *state->rule;
   if (state->digest == rule.digest) return done({});
-  RuleRecord fresh{rule.policy->uid.empty() ? "" : rule.policy->api_version,
-                   {},
-                   0,
-                   0,
-                   rule.match_digest,
-                   rule.synchronizes && !rule.orphans,
-                   rule.clones_list,
-                   rule.policy->uid};
+  RuleRecord fresh{.api_version = rule.policy->uid.empty() ? "" : rule.policy->api_version,
+                   .since = {},
+                   .match_digest = rule.match_digest,
+                   .deletes = rule.synchronizes && !rule.orphans,
+                   .clones_list = rule.clones_list,
+                   .policy_uid = rule.policy->uid};
   fresh.is_recorded = IsRecorded(rule, fresh);
   jobs_.Run([id, fresh](Environment& env) { return WrittenAt(env.client, id, fresh); },
             [this, id, done, state, fresh, digest = rule.digest](const base::Result<Moment>& at) {
@@ -276,8 +274,11 @@ void TriggerController::ReconcileRule(const std::string& id,
               if (!state->rule->WorksAs(before)) {
                 NoteEditOfValues(*state, before == 0 ? state->content_digest : content_before,
                                  record);
-                state->is_new = !state->rule->WorksAs(record.digest) || before != 0;
-                state->is_redefined = state->is_new && (record.digest != 0 || before != 0);
+                const bool is_swept = before == 0 && state->rule->WorksAs(record.digest);
+                const bool is_first = before == 0 && record.digest == 0;
+                state->change = is_swept   ? RuleChange::kNone
+                                : is_first ? RuleChange::kIntroduced
+                                           : RuleChange::kEdited;
                 state->since = record.since;
                 state->saw_edit = before != 0;
                 state->written = *at;

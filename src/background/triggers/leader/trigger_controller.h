@@ -73,14 +73,15 @@ class TriggerController {
   // Maps a rule's ID to the objects that the rule has given up, each with its trigger's UID.
   using GivenUp = std::map<std::string, std::vector<std::pair<std::string, const Downstream*>>>;
 
+  using RuleChange = Situation::RuleChange;
+
   struct RuleState : ActiveRule {
     // The TriggerRule::content_digest of the last version that ReconcileRule has handled.
     std::int64_t content_digest = 0;
     std::uint64_t exceptions_digest = 0;
-    // True if this version still needed its first sweep when it was loaded.
-    bool is_new = false;
-    // True if this version is new and replaces an earlier one, which makes it an edit.
-    bool is_redefined = false;
+    // Whether this version was new or an edit when it was loaded. It is kNone if an earlier leader
+    // has done its first sweep.
+    RuleChange change = RuleChange::kNone;
     // The cause with which the sweep after an edit queues the triggers.
     Cause cause_of_edit = kRuleChanged;
     // True once FindLostTriggers has queued the triggers that have objects but seem to be gone.

@@ -88,7 +88,7 @@ void TriggerController::OnRequestedWork(const RequestedWork& work, std::function
   const auto found = rules_.find(work.rule);
   if (found == rules_.end() || !IsInScope(*found->second->rule, work.trigger)) return done();
   const Owner owner{work.rule, work.uid};
-  if (work.is_deletion) generated_.Pair(owner, states_.Of(owner).objects);
+  if ((work.causes & kDeletedUnderKyverno) != 0) generated_.Pair(owner, states_.Of(owner).objects);
   queue_->Add(work.uid, work.trigger,
               {.rule = found->second,
                .causes = work.causes,

@@ -40,10 +40,6 @@ bool MaySucceed(const TriggerRule& rule, const std::string& id) {
   return rule.synchronizes && rule.id != id && HasScopeOf(rule, id);
 }
 
-bool CanGenerateKindOf(const TriggerRule& rule, const Downstream& object) {
-  return rule.CanGenerate(object.ref.resource->group, object.ref.resource->kind);
-}
-
 // Returns true if `rule` seems to have taken objects over from the rule `id`. Both must have stored
 // the same request for a trigger. If `id` is removed, it must have no object left for that trigger.
 // Otherwise the trigger must have an object under `rule` that is older than `rule`.
@@ -344,9 +340,7 @@ std::set<std::string> TriggerController::TriggersWithOldClones(const TriggerRule
     if (owner.rule.empty() || rules_.contains(owner.rule) || removed_.IsUnderWay(owner.rule))
       continue;
     for (const Downstream& object : state.objects) {
-      const ApiResource& resource = *object.ref.resource;
-      if (object.was_clone && rule.CanGenerate(resource.group, resource.kind))
-        out.insert(owner.trigger_uid);
+      if (object.was_clone && CanGenerateKindOf(rule, object)) out.insert(owner.trigger_uid);
     }
   }
   return out;

@@ -47,7 +47,7 @@ void TriggerController::SweepNew() {
       continue;
     }
     NoteTarget(*state->rule);
-    if (state->rule->synchronizes && state->is_new && !state->is_redefined &&
+    if (state->rule->synchronizes && state->change == RuleChange::kIntroduced &&
         state->followed.empty())
       MarkAppliedInAbsence(id);
     for (const auto& [path, resource] : state->resources) {
@@ -164,8 +164,9 @@ void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std
   const Moment floor =
       std::max({is_followed ? state->written : state->since, Moment{checkpoint_.start, 0},
                 Moment{resumes ? mark->seconds - kAdmissionSlack : 0, 0}});
-  const bool on_existing =
-      rule.on_existing && !rule.synchronizes && (is_resync ? !rule.generates : state->is_new);
+  const RuleChange change = is_resync ? RuleChange::kNone : state->change;
+  const bool on_existing = rule.on_existing && !rule.synchronizes &&
+                           (is_resync ? !rule.generates : change != RuleChange::kNone);
   const std::set<std::string> with_old_clones = TriggersWithOldClones(rule);
   triggers_.ForEach(path, [&](const ObjectRef& ref, const Trigger& trigger) {
     if (!IsInScope(rule, ref)) return;
@@ -189,9 +190,8 @@ void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std
       // the rule.
       if (has_applied || queue_->IsRunning(trigger.uid) || state->lost_triggers != nullptr ||
           with_old_clones.contains(trigger.uid) || StandingCauses(trigger, rule, state->since) != 0)
-        item.causes |= state->is_redefined && !is_resync ? state->cause_of_edit : kResync;
-      if (item.causes != 0 && state->is_new && !state->is_redefined && !is_resync)
-        item.causes |= kIntroduced;
+        item.causes |= change == RuleChange::kEdited ? state->cause_of_edit : kResync;
+      if (item.causes != 0 && change == RuleChange::kIntroduced) item.causes |= kIntroduced;
     }
     item.is_sweep = !is_resync;
     if (item.causes != 0) queue_->Add(trigger.uid, ref, std::move(item));

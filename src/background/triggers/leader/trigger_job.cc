@@ -45,7 +45,7 @@ class TaskRunner {
       return RuleOutcome();
     for (std::size_t i = 0; trigger.resource == nullptr && i < task.state.objects.size(); ++i) {
       PC_ASSIGN(const std::optional<ObjectRef> found,
-                LocateTrigger(writer_.client, task.state.objects[i], job_.uid));
+                LocateTrigger(writer_.client, task.state.objects[i].ref, job_.uid));
       if (found) trigger = *found;
     }
     if (trigger.resource == nullptr) return WithoutObjects(task);

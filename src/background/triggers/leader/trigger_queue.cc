@@ -256,11 +256,12 @@ void TriggerQueue::OnRunEnded(const TriggerJob& run, const controllers::WorkQueu
       std::ranges::count(work.running, controllers::Urgency::kRevocation, &Item::urgency) != 0;
   std::size_t number = 0;
   for (Item& item : std::exchange(work.running, {})) {
+    const RuleTask& task = run.tasks[number];
     const RuleOutcome& outcome = run.outcomes[number];
-    if (outcome.unpairs && !outcome.has_trigger() && run.tasks[number].request.empty())
+    if (outcome.unpairs && !outcome.has_trigger() && task.request.empty())
       NoteLostTrigger(*item.rule, run.uid);
-    Learn(run, run.tasks[number], outcome);
-    NoteWaits(run.tasks[number], outcome, item);
+    Learn(run, task, outcome);
+    NoteWaits(task, outcome, item);
     if (outcome.unwritten) item.unwritten = *outcome.unwritten;
     if (HasEvaluated(outcome, item.failures)) item.unevaluated_serial = 0;
     // A conflict or a lost response is routine, so the item keeps its urgency for this many
@@ -272,23 +273,23 @@ void TriggerQueue::OnRunEnded(const TriggerJob& run, const controllers::WorkQueu
     if (outcome.checked_source != 0) item.rule->checked_source = outcome.checked_source;
     // An object that this trigger wants may have lost its own trigger during the run, so the rule
     // runs again.
-    if (!outcome.contested.empty() && run.tasks[number].lost_triggers != item.rule->lost_triggers)
+    if (!outcome.contested.empty() && task.lost_triggers != item.rule->lost_triggers)
       Add(run.uid, run.trigger, {item.rule, kResync});
     // The rule has taken objects over with a request that it borrowed from another rule. That
     // request is now its own, so it runs again to take over the objects of any other rules that it
     // replaces.
-    if (run.tasks[number].is_request_inherited && outcome.has_taken_over)
+    if (task.is_request_inherited && outcome.has_taken_over)
       Add(run.uid, run.trigger, {item.rule, kInherits});
     // An heir that was deleted during the run has missed the object that must go with it.
     for (const auto& [object, heir] : outcome.handed_over) {
       if (IsShownAsDeleted(heir))
-        Add(heir, run.tasks[number].facts.at(object).heir->trigger, {item.rule, kTriggerChanged});
+        Add(heir, task.facts.at(object).heir->trigger, {item.rule, kTriggerChanged});
     }
     if (!outcome.why_discarded.empty()) {
       NoteDiscarded(env_, item.rule->id, run.trigger, run.uid, outcome.why_discarded);
       Release(item);
     } else if (outcome.is_done() || (outcome.progress == RuleOutcome::Progress::kOnlyWritesRemain &&
-                                     !run.tasks[number].request.empty())) {
+                                     !task.request.empty())) {
       OnSuccess(run, number, item, work);
     } else if (OnUnfinished(run, number, item, work)) {
       retries = true;

@@ -40,10 +40,7 @@ void TriggerQueue::Merge(std::vector<Item>& items, Item item) {
   same->unevaluated_serial = EarlierSerial(same->unevaluated_serial, item.unevaluated_serial);
   same->awaits_jobs = same->awaits_jobs && item.awaits_jobs;
   for (WaitingDeletion& deletion : item.deletions) {
-    const auto is_same = [&](const WaitingDeletion& other) {
-      return other.object.uid == deletion.object.uid;
-    };
-    if (std::ranges::none_of(same->deletions, is_same))
+    if (std::ranges::count(same->deletions, deletion.uid(), &WaitingDeletion::uid) == 0)
       same->deletions.push_back(std::move(deletion));
   }
   // Two items with the same admission request need no further merging. They exist because a crash

@@ -57,7 +57,7 @@ UnfinishedWork TriggerQueue::Unfinished(const std::string& except_uid) const {
     if (work.trigger.resource == nullptr || uid == except_uid) continue;
     for (const std::vector<Item>* items : {&work.waiting, &work.running, &work.failed}) {
       for (const Item& item : *items) {
-        out.Add({item.rule.get(), item.serial, item.unevaluated_serial});
+        out.AddJob(*item.rule, item.serial, item.unevaluated_serial);
         if (item.unwritten.empty() || IsShownAsDeleted(uid)) continue;
         for (const std::string& key : item.unwritten) out.AddFailedWrite(*item.rule, key);
       }
@@ -66,7 +66,7 @@ UnfinishedWork TriggerQueue::Unfinished(const std::string& except_uid) const {
   if (!parts_.inbox) return out;
   for (RequestInbox::Unhandled& request : parts_.inbox->ListUnhandled()) {
     const std::uint64_t appeared = AppearanceOf(request.trigger_uid);
-    out.Add({std::move(request), appeared});
+    out.AddRequest({std::move(request), appeared});
   }
   return out;
 }
@@ -115,8 +115,7 @@ bool TriggerQueue::NeedsNoWait(const ActiveRule& rule, const std::string& uid,
 HeirCheck TriggerQueue::EndedCheckOf(const std::string& uid, const Item& item,
                                      const Downstream& object, bool is_revocable) const {
   const ActiveRule& rule = *item.rule;
-  const auto waiting = std::ranges::find_if(
-      item.deletions, [&](const WaitingDeletion& one) { return one.object.uid == object.uid; });
+  const auto waiting = std::ranges::find(item.deletions, object.uid, &WaitingDeletion::uid);
   if (waiting != item.deletions.end() && waiting->is_over) {
     // A rule may have been added or edited since the wait has ended.
     const bool still_holds =
@@ -139,8 +138,7 @@ void TriggerQueue::NoteWaits(const RuleTask& task, const RuleOutcome& outcome, I
     if (object == nullptr) continue;
     WaitingDeletion& deletion = item.deletions.emplace_back(*object, needs);
     if (needs == HeirCheck::kJobs) deletion.last_serial = last_serial_;
-    const auto old = std::ranges::find_if(
-        before, [&](const WaitingDeletion& one) { return one.object.uid == deletion.object.uid; });
+    const auto old = std::ranges::find(before, uid, &WaitingDeletion::uid);
     if (old == before.end()) continue;
     if (old->needs == needs && !old->is_over) deletion = *old;
     if (needs != HeirCheck::kJobs) deletion.since_milliseconds = old->since_milliseconds;

@@ -83,8 +83,8 @@ void UnattendedObjects::ListClonesWithoutRequest(const TriggerRule& rule, Backlo
   for (const auto& [owner, state] : parts_.states.all()) {
     for (const Downstream& clone : state.objects) {
       const ObjectRef& ref = clone.ref;
-      if (!clone.was_clone || !rule.CanGenerate(ref.resource->group, ref.resource->kind) ||
-          !IsGone(owner.rule) || !HasScopeOf(rule, owner.rule) ||
+      if (!clone.was_clone || !CanGenerateKindOf(rule, clone) || !IsGone(owner.rule) ||
+          !HasScopeOf(rule, owner.rule) ||
           MatchName(rule.name_patterns, ref.name) == NameMatch::kNo ||
           !parts_.states.Of({rule.id, owner.trigger_uid}).request.empty())
         continue;

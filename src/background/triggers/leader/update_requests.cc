@@ -120,7 +120,7 @@ base::Result<std::vector<RequestedWork>> WorkOfRequest(ClusterClient& client,
     out.push_back(
         {rule.id, ref, uid, request.operation == Operation::kCreate ? kCreated : kUpdated});
   } else if (rule.synchronizes) {
-    out.push_back({rule.id, ref, uid, kResync | kDeletedUnderKyverno, {}, true});
+    out.push_back({rule.id, ref, uid, kResync | kDeletedUnderKyverno});
   }
   return out;
 }

@@ -30,7 +30,6 @@ struct RequestedWork {
   unsigned causes = 0;
   // The AdmissionRequest as JSON, or empty if the rule does not need it.
   std::string request = {};
-  bool is_deletion = false;  // Kyverno saw the request to delete the trigger
 };
 
 class UpdateRequests {

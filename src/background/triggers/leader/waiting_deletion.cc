@@ -20,9 +20,10 @@ bool HasSerialUpTo(const OldestSerials& oldest, const ActiveRule& rule, std::uin
 
 }  // namespace
 
-void UnfinishedWork::Add(const Job& job) {
-  NoteSerial(oldest_, job.rule, job.serial);
-  NoteSerial(oldest_unevaluated_, job.rule, job.unevaluated_serial);
+void UnfinishedWork::AddJob(const ActiveRule& rule, std::uint64_t serial,
+                            std::uint64_t unevaluated_serial) {
+  NoteSerial(oldest_, &rule, serial);
+  NoteSerial(oldest_unevaluated_, &rule, unevaluated_serial);
 }
 
 bool UnfinishedWork::HasJob(const ActiveRule& rule, std::uint64_t last_serial) const {

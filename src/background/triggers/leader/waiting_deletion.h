@@ -34,17 +34,13 @@ struct WaitingDeletion {
   // The deletion waits for the queued items up to this serial number. It is taken only when all
   // earlier triggers are in the queue.
   std::optional<std::uint64_t> last_serial = {};
+
+  const std::string& uid() const { return object.uid; }
 };
 
 // A snapshot of the work that may still find an heir.
 class UnfinishedWork {
  public:
-  // The queue's work of one rule for one trigger. The serial numbers are those of the queued item.
-  struct Job {
-    const ActiveRule* rule = nullptr;
-    std::uint64_t serial = 0;
-    std::uint64_t unevaluated_serial = 0;
-  };
   // A recorded request that has not reached the queue.
   struct Request {
     RequestInbox::Unhandled unhandled;
@@ -52,8 +48,9 @@ class UnfinishedWork {
     std::uint64_t appeared_milliseconds = 0;
   };
 
-  void Add(const Job& job);
-  void Add(Request request) { requests_.push_back(std::move(request)); }
+  // Notes a queued item of `rule`, with its two serial numbers.
+  void AddJob(const ActiveRule& rule, std::uint64_t serial, std::uint64_t unevaluated_serial);
+  void AddRequest(Request request) { requests_.push_back(std::move(request)); }
   // Notes that `rule` generates the object with this ObjectRef::Key for a trigger that exists, but
   // has failed to write it.
   void AddFailedWrite(const ActiveRule& rule, const std::string& key) {

@@ -43,20 +43,18 @@ Value PairingsValue(const std::map<std::string, Pairing>& pairings, base::Arena&
   return pairings.empty() ? Value() : out.Build(arena);
 }
 
+Value IfTrue(bool flag) { return flag ? Value::Bool(true) : Value(); }
+Value IfNotZero(std::int64_t number) { return number == 0 ? Value() : Value::Int(number); }
+
 }  // namespace
 
 std::set<std::string> ReadUids(const Value& holder, std::string_view field) {
-  std::set<std::string> out;
-  for (const Value& uid : doc::Items(holder, field)) {
-    if (uid.is_string()) out.emplace(uid.as_string());
-  }
-  return out;
+  const std::vector<std::string> uids = doc::StringsAt(holder, field);
+  return {uids.begin(), uids.end()};
 }
 
 Value UidsValue(const std::set<std::string>& all, base::Arena& arena) {
-  doc::ListBuilder out;
-  for (const std::string& uid : all) out.Add(Value::String(uid));
-  return all.empty() ? Value() : out.Build(arena);
+  return all.empty() ? Value() : doc::MakeStringList(arena, all);
 }
 
 base::Result<Checkpoint> Checkpoint::Parse(std::string_view text) {
@@ -72,28 +70,29 @@ base::Result<Checkpoint> Checkpoint::Parse(std::string_view text) {
   if (const Value time = FieldAt(root, {"upgradedAt"}); time.is_int())
     out.upgraded_at = time.as_int();
   for (const auto& [id, rule] : MapAt(root, "rules").as_map()) {
-    out.rules[std::string(id.as_string())] = {std::string(rule.StringAt("apiVersion")),
-                                              moment(MapAt(rule, "since")),
-                                              IntegerAt(rule, {"resourceVersion"}),
-                                              IntegerAt(rule, {"digest"}),
-                                              IntegerAt(rule, {"matchDigest"}),
-                                              BoolAt(rule, {"deletes"}),
-                                              BoolAt(rule, {"clonesList"}),
-                                              std::string(rule.StringAt("uid")),
-                                              BoolAt(rule, {"removed"}),
-                                              ReadPairings(MapAt(rule, "paired")),
-                                              IntegerAt(rule, {"targetDigest"}),
-                                              BoolAt(rule, {"recorded"}),
-                                              BoolAt(rule, {"lacksMarks"}),
-                                              IntegerAt(rule, {"followedSince"}),
-                                              BoolAt(rule, {"compared"}),
-                                              BoolAt(rule, {"listsObjects"}),
-                                              BoolAt(rule, {"ended"}),
-                                              IntegerAt(rule, {"contentDigest"}),
-                                              ReadUids(rule, "heldTargets"),
-                                              IntegerAt(rule, {"holdsTargetsUntil"}),
-                                              BoolAt(rule, {"hasDeleted"}),
-                                              BoolAt(rule, {"predicted"})};
+    out.rules[std::string(id.as_string())] = {
+        .api_version = std::string(rule.StringAt("apiVersion")),
+        .since = moment(MapAt(rule, "since")),
+        .version = IntegerAt(rule, {"resourceVersion"}),
+        .digest = IntegerAt(rule, {"digest"}),
+        .match_digest = IntegerAt(rule, {"matchDigest"}),
+        .deletes = BoolAt(rule, {"deletes"}),
+        .clones_list = BoolAt(rule, {"clonesList"}),
+        .policy_uid = std::string(rule.StringAt("uid")),
+        .is_removed = BoolAt(rule, {"removed"}),
+        .paired = ReadPairings(MapAt(rule, "paired")),
+        .target_digest = IntegerAt(rule, {"targetDigest"}),
+        .is_recorded = BoolAt(rule, {"recorded"}),
+        .lacks_marks = BoolAt(rule, {"lacksMarks"}),
+        .followed_since = IntegerAt(rule, {"followedSince"}),
+        .is_compared = BoolAt(rule, {"compared"}),
+        .lists_objects = BoolAt(rule, {"listsObjects"}),
+        .has_ended = BoolAt(rule, {"ended"}),
+        .content_digest = IntegerAt(rule, {"contentDigest"}),
+        .held_targets = ReadUids(rule, "heldTargets"),
+        .holds_targets_until = IntegerAt(rule, {"holdsTargetsUntil"}),
+        .has_deleted = BoolAt(rule, {"hasDeleted"}),
+        .was_predicted = BoolAt(rule, {"predicted"})};
   }
   for (const auto& [name, mark] : MapAt(root, "handled").as_map())
     out.handled[std::string(name.as_string())] = moment(mark);
@@ -113,35 +112,29 @@ std::string Checkpoint::ToJson() const {
   };
   doc::MapBuilder records;
   for (const auto& [id, rule] : rules) {
-    records.Set(
-        id,
-        MapWithoutUnset(
-            arena,
-            {{"apiVersion", rule.api_version},
-             {"uid", rule.policy_uid},
-             {"since", moment(rule.since)},
-             {"resourceVersion", Value::Int(rule.version)},
-             {"digest", Value::Int(rule.digest)},
-             {"contentDigest",
-              rule.content_digest == 0 ? Value() : Value::Int(rule.content_digest)},
-             {"matchDigest", Value::Int(rule.match_digest)},
-             {"targetDigest", rule.target_digest == 0 ? Value() : Value::Int(rule.target_digest)},
-             {"deletes", Value::Bool(rule.deletes)},
-             {"clonesList", Value::Bool(rule.clones_list)},
-             {"removed", rule.is_removed ? Value::Bool(true) : Value()},
-             {"recorded", rule.is_recorded ? Value::Bool(true) : Value()},
-             {"lacksMarks", rule.lacks_marks ? Value::Bool(true) : Value()},
-             {"followedSince",
-              rule.followed_since == 0 ? Value() : Value::Int(rule.followed_since)},
-             {"compared", rule.is_compared ? Value::Bool(true) : Value()},
-             {"listsObjects", rule.lists_objects ? Value::Bool(true) : Value()},
-             {"ended", rule.has_ended ? Value::Bool(true) : Value()},
-             {"heldTargets", UidsValue(rule.held_targets, arena)},
-             {"holdsTargetsUntil",
-              rule.holds_targets_until == 0 ? Value() : Value::Int(rule.holds_targets_until)},
-             {"hasDeleted", rule.has_deleted ? Value::Bool(true) : Value()},
-             {"predicted", rule.was_predicted ? Value::Bool(true) : Value()},
-             {"paired", PairingsValue(rule.paired, arena)}}));
+    records.Set(id,
+                MapWithoutUnset(arena, {{"apiVersion", rule.api_version},
+                                        {"uid", rule.policy_uid},
+                                        {"since", moment(rule.since)},
+                                        {"resourceVersion", Value::Int(rule.version)},
+                                        {"digest", Value::Int(rule.digest)},
+                                        {"contentDigest", IfNotZero(rule.content_digest)},
+                                        {"matchDigest", Value::Int(rule.match_digest)},
+                                        {"targetDigest", IfNotZero(rule.target_digest)},
+                                        {"deletes", Value::Bool(rule.deletes)},
+                                        {"clonesList", Value::Bool(rule.clones_list)},
+                                        {"removed", IfTrue(rule.is_removed)},
+                                        {"recorded", IfTrue(rule.is_recorded)},
+                                        {"lacksMarks", IfTrue(rule.lacks_marks)},
+                                        {"followedSince", IfNotZero(rule.followed_since)},
+                                        {"compared", IfTrue(rule.is_compared)},
+                                        {"listsObjects", IfTrue(rule.lists_objects)},
+                                        {"ended", IfTrue(rule.has_ended)},
+                                        {"heldTargets", UidsValue(rule.held_targets, arena)},
+                                        {"holdsTargetsUntil", IfNotZero(rule.holds_targets_until)},
+                                        {"hasDeleted", IfTrue(rule.has_deleted)},
+                                        {"predicted", IfTrue(rule.was_predicted)},
+                                        {"paired", PairingsValue(rule.paired, arena)}}));
   }
   doc::MapBuilder marks;
   for (const auto& [name, mark] : handled) marks.Set(name, moment(mark));

@@ -264,6 +264,10 @@ inline bool GrantsAccess(const Downstream& object) {
   return IsRbac(*object.ref.resource) || object.was_clone;
 }
 
+inline bool CanGenerateKindOf(const TriggerRule& rule, const Downstream& object) {
+  return rule.CanGenerate(object.ref.resource->group, object.ref.resource->kind);
+}
+
 // Returns whether `rule` is cluster-wide, or in the same namespace as the rule with the ID
 // `removed`. This keeps a namespaced policy from prolonging access that a cluster-wide one granted.
 inline bool HasScopeOf(const std::string& rule, const std::string& removed) {

@@ -301,8 +301,7 @@ struct RuleTask {
   // only if the rule can generate its kind, because the webhook lets any user forge them on other
   // kinds.
   bool IsEvidence(const Downstream& object) const {
-    return object.is_confirmed ||
-           rule->CanGenerate(object.ref.resource->group, object.ref.resource->kind);
+    return object.is_confirmed || CanGenerateKindOf(*rule, object);
   }
   bool HasEvidence() const {
     return std::ranges::any_of(state.objects,
@@ -414,8 +413,8 @@ struct RuleOutcome {
   std::map<std::string, std::string> passing_holds;
   // Maps the UID of each object that has passed to an heir to the UID of that trigger.
   std::map<std::string, std::string> handed_over;
-  // The objects to delete after a grace period, each with the reason.
-  std::vector<std::pair<Downstream, Reason>> obsolete;
+  // Maps the UID of each object to delete after a grace period to the reason.
+  std::map<std::string, Reason> obsolete;
   // Maps an object's UID to the reason why it stays although the rule no longer generates it.
   std::map<std::string, Reason> left_behind;
   // The UIDs of the objects that stay, and that other rules may take over.

@@ -243,12 +243,12 @@ base::Result<Wait> GenerateRun::CarryOut(const Treatment& treatment, const Downs
   if (IsAnyOf(treatment.step, kSpare, kSuspendGracePeriod, kKeep)) is_kept_for_user_ = true;
   if (treatment.step == kLeaveToUser) LeaveToUser(live);
   if (treatment.step == kSuspendGracePeriod && !is_gone)
-    out_.obsolete.emplace_back(known, known.grace->reason);
+    out_.obsolete.emplace(known.uid, known.grace->reason);
   if (treatment.step == kAwaitReplacement) awaits_replacement_ = true;
   if (treatment.step == kKeepAsCurrent) out_.objects.push_back(known);
   if (treatment.step == kKeep) out_.kept.insert(known.uid);
   if (treatment.step == kHold) out_.held.push_back({known, treatment.decision});
-  if (treatment.step == kDeleteAfterGrace) out_.obsolete.emplace_back(known, reason);
+  if (treatment.step == kDeleteAfterGrace) out_.obsolete.emplace(known.uid, reason);
   return Wait::kNone;
 }
 

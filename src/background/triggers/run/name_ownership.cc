@@ -45,7 +45,7 @@ base::Result<bool> NameOwnership::IsAdoptable(const ObjectRef& ref, const Value&
     return false;
   if (!IsOriginal(live)) return true;  // a copy, whose original trigger may still exist
   PC_ASSIGN(const std::optional<ObjectRef> trigger,
-            LocateTrigger(writer.client, {ref, {}}, owner.trigger_uid));
+            LocateTrigger(writer.client, ref, owner.trigger_uid));
   return trigger && trigger->name.empty();
 }
 

@@ -52,10 +52,7 @@ class RuleEvaluation {
 
  protected:
   // Runs before the rule is evaluated for a trigger that exists.
-  virtual base::Result<void> OnTriggerRead(const ObjectRef& /*trigger*/,
-                                           const doc::Value& /*stored*/) {
-    return {};
-  }
+  virtual base::Result<void> OnTriggerRead(const ObjectRef& trigger, const doc::Value& stored) = 0;
   // Runs after the evaluation, to act on the engine's result in `answer_`.
   virtual base::Result<void> OnEvaluated() = 0;
   // Runs instead of the evaluation if the trigger was deleted. `stored` is the trigger if it is

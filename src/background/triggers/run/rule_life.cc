@@ -96,7 +96,7 @@ Situation AfterRemoval(const std::string& id, const RuleRecord& record, const Re
 base::Result<bool> IsRevoked(ClusterClient& client, const ObjectRef& ref, const Value& object) {
   if (!IsRbac(*ref.resource)) return false;
   PC_ASSIGN(const std::optional<ObjectRef> trigger,
-            LocateTrigger(client, {ref, {}}, std::string(GenerateLabel(object, "trigger-uid"))));
+            LocateTrigger(client, ref, std::string(GenerateLabel(object, "trigger-uid"))));
   return trigger && trigger->name.empty();
 }
 
@@ -115,9 +115,8 @@ base::Result<void> SettleRemnant(const Writer& writer, const std::string& id,
   if (!known.is_confirmed && !CountsAsOriginal(*ref.resource, object)) {
     situation.owner = Situation::Owner::kCopy;
   } else if (!known.is_paired()) {
-    PC_ASSIGN(
-        const std::optional<ObjectRef> trigger,
-        LocateTrigger(writer.client, {ref, {}}, std::string(GenerateLabel(object, "trigger-uid"))));
+    PC_ASSIGN(const std::optional<ObjectRef> trigger,
+              LocateTrigger(writer.client, ref, std::string(GenerateLabel(object, "trigger-uid"))));
     if (!trigger || trigger->name.empty()) situation.owner = Situation::Owner::kUnpaired;
   }
   const Decision decision = Decide(situation);

@@ -87,11 +87,10 @@ SyncMarks MarksAfter(const TriggerState& state, const RuleTask& task, const Rule
   return out;
 }
 
-base::Result<std::optional<ObjectRef>> LocateTrigger(ClusterClient& client,
-                                                     const Downstream& downstream,
+base::Result<std::optional<ObjectRef>> LocateTrigger(ClusterClient& client, const ObjectRef& object,
                                                      const std::string& uid) {
   base::Arena arena;
-  PC_ASSIGN(const Value live, client.Get(downstream.ref.Path(), arena));
+  PC_ASSIGN(const Value live, client.Get(object.Path(), arena));
   std::optional<ObjectRef> out;
   if (uid.empty() || GenerateLabel(live, "trigger-uid") != uid) return out;
   // The version in the labels may no longer be served.

@@ -29,13 +29,12 @@ RuleOutcome RunRule(Writer writer, const PolicyView& view, const RuleTask& task,
                     const ObjectRef& trigger, const std::string& uid, const doc::Value& object);
 
 // Finds the trigger with this `uid`, by listing the kind and namespace that the labels of the
-// generated object `downstream` name. The result has an empty name if the trigger no longer exists.
+// generated `object` name. The result has an empty name if the trigger no longer exists.
 //
 // Returns nullopt if it cannot search: the generated object is gone, its labels name another UID,
 // or the API server does not store the trigger's kind. It blocks on the API server, so call it from
 // a job.
-base::Result<std::optional<ObjectRef>> LocateTrigger(ClusterClient& client,
-                                                     const Downstream& downstream,
+base::Result<std::optional<ObjectRef>> LocateTrigger(ClusterClient& client, const ObjectRef& object,
                                                      const std::string& uid);
 
 }  // namespace portcullis::background
