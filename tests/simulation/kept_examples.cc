@@ -12,6 +12,7 @@
 #include "example.h"
 #include "invariants.h"
 #include "model.h"
+#include "team_cluster.h"
 #include "tenant_history.h"
 
 namespace portcullis::simulation {
@@ -242,6 +243,23 @@ void FailingTriggersDoNotFightOverASharedObject() {
   Expect(std::ranges::count(c.server().log(), "rolebindings/team-0/access", &Write::Key) == 2);
 }
 
+// The leader loads the returning policy, but cannot read its age before it is deleted again.
+void AKeptClaimStaysListedIfItsPolicyReturnsForAMoment() {
+  TeamCluster c(1);
+  const TeamCluster::Policy policy{.name = "old", .parts = {"files"}};
+  c.Apply(policy);
+  c.Deploy("ann");
+  c.Remove(policy);
+  c.Disturb({.errors = 100});
+  c.Create(policy.Json());
+  c.RunFor(300);
+  c.Delete(policy.Key());
+  c.RunFor(300);
+  c.Heal();
+  c.RunFor(3 * kResyncPeriod);
+  Expect(ListedNames(c, BacklogState::kUnclaimed).contains("files-ann"));
+}
+
 }  // namespace
 
 void RunKeptExamples() {
@@ -266,6 +284,7 @@ void RunKeptExamples() {
   // The answer to a write of the list is lost, and a policy returns to a clone that it has left.
   for (const std::uint64_t seed : {9630367U, 9601045U})
     Expect(Simulate(TenantHistory::Draw(seed), seed, QuietLog()).problem.empty());
+  AKeptClaimStaysListedIfItsPolicyReturnsForAMoment();
   FailingTriggersDoNotFightOverASharedObject();
   ARenamedPasswordIsListedUntilItsNameReturns();
   for (const bool rotates : {false, true})

@@ -56,6 +56,9 @@ void RemovedRules::OnLoaded(const std::string& id) {
     // to find the manifests that users applied while the rule was gone.
     RuleRecord fresh;
     fresh.paired = std::move(records_.at(id).paired);
+    // The objects must stay listed if the rule goes again before it has got its new record.
+    fresh.lists_objects = true;
+    fresh.content_digest = records_.at(id).content_digest;
     records_.at(id) = std::move(fresh);
   }
   End(id, /*is_gone=*/false);
