@@ -1,8 +1,13 @@
 // Refused writes, waiting requests and waiting deletions that the seeded histories rarely reach.
 
+#include <algorithm>
+#include <cstddef>
 #include <cstdint>
+#include <initializer_list>
+#include <ranges>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "change_history.h"
 #include "example.h"
@@ -69,17 +74,32 @@ void TheOnlyObjectStaysUntilItsReplacementExists(bool predicts) {
 void ARejectedUpdateIsNotCreditedWithAScaling() {
   Example e;
   e.BeginAsGiven({.restart = true});
-  const auto pods = [&] {
-    return FieldAt(e.cluster().server().Find(TriggerKey(0)), {"spec", "template"});
+  // Plays the steps, and returns how often the rule has run in that time.
+  const auto runs_during = [&e](std::initializer_list<Step> steps) {
+    const std::vector<Write>& log = e.cluster().server().log();
+    const std::size_t first = log.size();
+    e.DoAtOnce(steps);
+    e.cluster().RunFor(kUntilListed);
+    return std::ranges::count_if(log | std::views::drop(first), [](const Write& write) {
+      return IsByControllers(write) && write.Key() == TriggerKey(0);
+    });
   };
-  const Value before = pods();
-  e.cluster().Patch(TriggerKey(0), R"({"spec":{"replicas":1}})", {}, kRejectedUser);
-  e.Do(kScale);
-  Expect(doc::DataEqual(pods(), before));
+  // The step kScale then sets the same number.
+  const auto send_rejected_update = [&e] {
+    const Value trigger = e.cluster().server().Find(TriggerKey(0));
+    const char* number = doc::IntegerAt(trigger, {"spec", "replicas"}) > 1 ? "1" : "3";
+    e.cluster().Patch(TriggerKey(0), Fill(R"({"spec":{"replicas":%1}})", {number}), {},
+                      kRejectedUser);
+  };
+  send_rejected_update();
+  Expect(runs_during({{kScale}}) == 0);
+  send_rejected_update();
+  Expect(runs_during({{kScale}, {kExpireHistory}}) == 0);
+  // The record of the later update shows the scaled object, but without its managedFields.
+  send_rejected_update();
+  Expect(runs_during({{kScale}, {kUpdate}}) == 1);
   // This update is stored, although the last write of its number is a scaling too.
-  e.DoAtOnce({{kToggleReplicas}, {kScale}});
-  e.Do(kScale);
-  Expect(!doc::DataEqual(pods(), before));
+  Expect(runs_during({{kToggleReplicas}, {kScale}, {kScale}}) == 1);
 }
 
 // The rule `restart` updates each trigger again, so a second request queues behind the deletion.

@@ -30,6 +30,11 @@ base::Result<Value> AfterUpdate(ClusterClient& client, const match::AdmissionReq
   return history.ok() && !history->empty() ? MapAt(history->front(), "object") : stored;
 }
 
+bool ChangesReplicas(const match::AdmissionRequest& update) {
+  return !doc::DataEqual(FieldAt(update.old_object, {"spec", "replicas"}),
+                         FieldAt(update.object, {"spec", "replicas"}));
+}
+
 // Returns true if the update changes `replicas`, but the number in `after` comes from a write to
 // /scale.
 bool IsScaledInstead(const match::AdmissionRequest& update, const Value& after) {
@@ -37,8 +42,7 @@ bool IsScaledInstead(const match::AdmissionRequest& update, const Value& after) 
     return entry.StringAt("subresource") == "scale" &&
            FieldAt(entry, {"fieldsV1", "f:spec", "f:replicas"}).is_map();
   };
-  return !doc::DataEqual(FieldAt(update.old_object, {"spec", "replicas"}),
-                         FieldAt(update.object, {"spec", "replicas"})) &&
+  return ChangesReplicas(update) &&
          std::ranges::any_of(doc::Items(MapAt(after, "metadata"), "managedFields"), is_of_scaling);
 }
 
@@ -75,10 +79,13 @@ base::Result<Fate> FateOfUpdate(ClusterClient& client, const match::AdmissionReq
     PC_ASSIGN(const Value scale, client.Get(ref.Path() + "/scale", arena));
     return fate(scale);
   }
-  if (doc::DataEqual(part(stored), to) && !IsScaledInstead(request, stored)) return fate(stored);
+  // `stored` has no managedFields if it comes from a later recorded request.
+  const bool may_be_scaled = FieldAt(stored, {"metadata", "managedFields"}).is_null()
+                                 ? ChangesReplicas(request)
+                                 : IsScaledInstead(request, stored);
+  if (doc::DataEqual(part(stored), to) && !may_be_scaled) return fate(stored);
   // The object may have changed again, so look at the version right after the update.
-  PC_ASSIGN(const Value after, AfterUpdate(client, request, ref, {}, arena));
-  if (after.is_null()) return fate(stored);
+  PC_ASSIGN(const Value after, AfterUpdate(client, request, ref, stored, arena));
   return IsScaledInstead(request, after) ? Fate::kRejected : fate(after);
 }
 
