@@ -318,6 +318,22 @@ void DataWaitsForAnHeirThatCannotTakeItOver() {
   Expect(c.Uids().empty());
 }
 
+// A workload comes while the deletion is refused, and fails to take the data over.
+void ARefusedDeletionLooksForHeirsAgain() {
+  SharedData c({.workloads = Workloads::kBothInOnePolicy});
+  const std::string old = c.Add();
+  const Names before = c.Uids();
+  bool refuses_deletions = true;
+  c.Refuse([&refuses_deletions](const match::AdmissionRequest& request) {
+    return request.operation == match::Operation::kUpdate || refuses_deletions;
+  });
+  c.Remove(old, 2 * kResyncPeriod);
+  c.Add(kUntilListed);
+  refuses_deletions = false;
+  c.RunFor(6 * kResyncPeriod);
+  Expect(before.size() == 2 && c.Uids() == before);
+}
+
 // The heir's update is refused for a moment, as by a webhook that is being replaced.
 void AnHeirSurvivesABriefRefusal() {
   TeamCluster c(1);
@@ -480,6 +496,7 @@ void RunShareExamples() {
   AnEditedObjectThatMayHaveMovedSurvivesItsOwner();
   UnsharedDataGoesInTheMiddleOfASplit();
   DataWaitsForAnHeirThatCannotTakeItOver();
+  ARefusedDeletionLooksForHeirsAgain();
   AnHeirSurvivesABriefRefusal();
   ABindingWaitsForALateWatch();
   ABrokenWatchDelaysTheEndOfAccessByAtMostAMinute();

@@ -117,11 +117,17 @@ HeirCheck TriggerQueue::EndedCheckOf(const std::string& uid, const Item& item,
   const ActiveRule& rule = *item.rule;
   const auto waiting = std::ranges::find(item.deletions, object.uid, &WaitingDeletion::uid);
   if (waiting != item.deletions.end() && waiting->is_over) {
-    // A rule may have been added or edited since the wait has ended.
+    if (waiting->needs == HeirCheck::kJobs) return HeirCheck::kJobs;
+    // Since the wait has ended, a rule may have been added or edited. And if the deletion has
+    // failed, an heir may have had time to appear, and have failed to take the object over.
+    const std::vector<const ActiveRule*> rules = RulesToAwait(rule, object);
+    const UnfinishedWork unfinished = item.failures.since ? Unfinished(uid) : UnfinishedWork();
+    const auto has_heir = [&](const ActiveRule* one) {
+      return unfinished.HasFailedWrite(*one, object.ref);
+    };
     const bool still_holds =
-        waiting->needs == HeirCheck::kJobs ||
-        (MissingList(RulesToAwait(rule, object)).empty() &&
-         (waiting->needs != HeirCheck::kOtherRules || parts_.undecided(rule.id, object).empty()));
+        MissingList(rules).empty() && std::ranges::none_of(rules, has_heir) &&
+        (waiting->needs != HeirCheck::kOtherRules || parts_.undecided(rule.id, object).empty());
     return still_holds ? waiting->needs : HeirCheck::kJobs;
   }
   if (queue_.size() != 1) return is_revocable ? HeirCheck::kJobs : HeirCheck::kNone;
