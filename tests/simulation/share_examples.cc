@@ -274,6 +274,20 @@ void AWaitingDeletionDelaysNoRemovalOfItsRule() {
   Expect(c.server().Find("rolebindings/team-0/access").is_null());
 }
 
+// The new policy takes the password over before it has listed all kinds of workload.
+void APasswordThatMovesDuringAListKeepsItsHeir() {
+  SharedData c({.is_cel = true, .reads_requester = true, .workloads = Workloads::kBothInOnePolicy});
+  c.Add();
+  const std::string owner = c.Add(3 * kResyncPeriod);
+  const Names before = c.Uids();
+  c.RestartBusy(kResyncPeriod);
+  c.Play({.action = ShareAction::kSplitPolicy, .is_second_kind = true});
+  c.Patch(owner, R"({"metadata":{"labels":{"by":"ann"}}})");
+  c.RunFor(2 * kResyncPeriod);
+  c.Remove(owner, kResyncPeriod);
+  Expect(before.size() == 2 && c.Uids() == before);
+}
+
 // The edit keeps the new policy from taking the ConfigMap over for the remaining trigger.
 void AnEditedObjectThatMayHaveMovedSurvivesItsOwner() {
   TeamCluster c(1);
@@ -493,6 +507,7 @@ void RunShareExamples() {
   APasswordThatIsTakenDuringASplitKeepsItsHeir();
   DataThatAnotherPolicyTakesStaysForItsFormerWorkload();
   AWaitingDeletionDelaysNoRemovalOfItsRule();
+  APasswordThatMovesDuringAListKeepsItsHeir();
   AnEditedObjectThatMayHaveMovedSurvivesItsOwner();
   UnsharedDataGoesInTheMiddleOfASplit();
   DataWaitsForAnHeirThatCannotTakeItOver();

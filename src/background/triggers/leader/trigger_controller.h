@@ -112,6 +112,9 @@ class TriggerController {
   // trigger whose admission request `id` has stored. Labels alone would miss some of them, because
   // an object that several triggers share names only one.
   void OfferRequests(const std::shared_ptr<RuleState>& state, const std::string& id);
+  // Does that queueing, for the kinds of trigger that `state` has swept. Each later sweep repeats
+  // it.
+  void OfferTriggersWithRequests(const std::shared_ptr<RuleState>& state, const std::string& id);
   // When a policy is split in two, the new one takes objects over from the edited one, and
   // OfferRequests must follow. The last leader may have stopped between those steps. This makes up
   // for the call, if both policies were written shortly before this leader began.

@@ -103,9 +103,13 @@ void TriggerController::OfferInheritance(const std::shared_ptr<RuleState>& state
 
 void TriggerController::OfferRequests(const std::shared_ptr<RuleState>& state,
                                       const std::string& id) {
-  if (!DependsOnRequest(*state->rule) || !MaySucceed(*state->rule, id) || !state->IsSwept() ||
-      !state->replaced_rules.insert(id).second)
-    return;
+  if (DependsOnRequest(*state->rule) && MaySucceed(*state->rule, id) &&
+      state->replaced_rules.insert(id).second)
+    OfferTriggersWithRequests(state, id);
+}
+
+void TriggerController::OfferTriggersWithRequests(const std::shared_ptr<RuleState>& state,
+                                                  const std::string& id) {
   for (const auto& [owner, known] : states_.OfRule(id)) {
     if (!known.request.empty()) OfferTrigger(state, owner.trigger_uid);
   }

@@ -61,6 +61,8 @@ void TriggerController::SweepNew() {
       state->followed.insert(path);
       state->searched_objects.clear();
       state->offers.clear();
+      for (const std::string& replaced : state->replaced_rules)
+        OfferTriggersWithRequests(state, replaced);
       OfferInheritance(state);
       offer_.StartWithin(kUntilSwept);
     }
