@@ -260,6 +260,20 @@ void AKeptClaimStaysListedIfItsPolicyReturnsForAMoment() {
   Expect(ListedNames(c, BacklogState::kUnclaimed).contains("files-ann"));
 }
 
+// The old rule is both removed and offers its kept claim, but is only one predecessor.
+void AKeptClaimDoesNotStopAConversion() {
+  TeamCluster c(1);
+  const TeamCluster::Policy policy{.name = "old", .parts = {"files", "owner"}, .is_cel = true};
+  c.Apply(policy);
+  c.Deploy("ann");
+  c.GiveUpFirstPart(policy, /*is_split=*/true);
+  c.RunFor(kUntilListed);
+  c.Apply({.name = "new", .parts = {"owner"}});
+  c.Remove(policy);
+  const Value binding = c.server().Find("rolebindings/team-0/owner-ann");
+  Expect(PolicyOf(binding) == "new" && BoundUser(binding) == "ann");
+}
+
 }  // namespace
 
 void RunKeptExamples() {
@@ -285,6 +299,7 @@ void RunKeptExamples() {
   for (const std::uint64_t seed : {9630367U, 9601045U})
     Expect(Simulate(TenantHistory::Draw(seed), seed, QuietLog()).problem.empty());
   AKeptClaimStaysListedIfItsPolicyReturnsForAMoment();
+  AKeptClaimDoesNotStopAConversion();
   FailingTriggersDoNotFightOverASharedObject();
   ARenamedPasswordIsListedUntilItsNameReturns();
   for (const bool rotates : {false, true})

@@ -129,6 +129,7 @@ std::vector<Predecessor> TriggerQueue::PredecessorsOf(const ActiveRule& active,
   std::vector<Predecessor> out;
   // `removed` is null for a rule that is still loaded.
   const auto add = [&](const std::string& id, const RuleRecord* removed) {
+    if (std::ranges::count(out, id, &Predecessor::rule) != 0) return;
     const TriggerState& state = parts_.states.Of({id, uid});
     // A rule that was removed just after it took the objects over may have only its provisional
     // copy of the request, `offered_request`.
@@ -145,9 +146,7 @@ std::vector<Predecessor> TriggerQueue::PredecessorsOf(const ActiveRule& active,
   };
   for (const auto& [id, record] : *parts_.removed_rules) add(id, &record);
   for (const auto& [id, objects] : *parts_.offered) add(id, nullptr);
-  for (const std::string& id : active.replaced_rules) {
-    if (std::ranges::count(out, id, &Predecessor::rule) == 0) add(id, nullptr);
-  }
+  for (const std::string& id : active.replaced_rules) add(id, nullptr);
   // When policies are merged, the trigger may also share an object of a second removed rule that is
   // not known to be replaced yet. So a predecessor without objects is dropped if its request
   // disagrees with that rule's, unless the predecessor is identical to this rule.
