@@ -221,13 +221,15 @@ class ChangeJudge {
            excuses_.HasFailedCallsThroughout(change.from, now);
   }
 
-  // Under the prediction, a tenant's rule overwrites what a removed rule has left without a
-  // trigger.
+  // A tenant's rule gets what a removed rule has left without a trigger. It may take the object
+  // over in the last tenth of the grace period, and under the prediction it overwrites it
+  // afterwards.
   bool IsLeftoverForTenant(const Write& write) {
     const auto removed = deleted_policies_.find(PolicyOf(write.before));
     return verdict.Recognise(KnownOutcome::kLeftoverForTenant,
-                             settings_.kyverno_compat && removed != deleted_policies_.end() &&
-                                 removed->second + kGracePeriod <= write.time &&
+                             removed != deleted_policies_.end() &&
+                                 removed->second + kGracePeriod * 9 / 10 <= write.time &&
+                                 (settings_.kyverno_compat || !ChangesData(write)) &&
                                  apps_.at(TriggerUidOf(write.before)).deleted != 0);
   }
 
