@@ -334,6 +334,9 @@ class ChangeJudge {
            verdict.Allow("unclaimed: its trigger went before a new policy could take it over",
                          object.StringAt("kind") != "RoleBinding" &&
                              deleted_policies_.contains(PolicyOf(object))) ||
+           verdict.Allow("unclaimed: the last version of its policy is not known",
+                         deleted_policies_.contains(PolicyOf(object)) &&
+                             cluster_.observations().cut_histories.contains(PolicyOf(object))) ||
            verdict.Excuse(
                "the next leader does not know an object",
                excuses_.MayBeUnrecorded(objects_.at(UidOf(object)).labelled, cluster_.now()));

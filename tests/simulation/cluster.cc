@@ -493,6 +493,7 @@ void Cluster::Receive(const std::shared_ptr<Call>& call) {
     scheduler_.After(call->watch->milliseconds, [this, call] {
       if (replicas_[static_cast<std::size_t>(call->request.replica)].is_cut_off) return;
       scheduler_.Cancel(call->timeout);
+      if (call->has_events_due) observations_.cut_histories.insert(call->watch->selection.name);
       call->response.status = 200;
       call->End();
     });

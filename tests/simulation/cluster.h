@@ -86,9 +86,11 @@ struct Observations {
   // For each replica, when it was told that the controllers are paused, or no longer are.
   std::array<std::map<std::uint64_t, bool>, 2> pauses;
   std::set<std::string> loaded_policies;  // the UIDs of those that a leader has had
-  bool has_lagged = false;                // a fault has delayed watches at some time
-  unsigned trigger_reads = 0;             // by the replicas; each run of a rule begins with one
-  unsigned forbidden_trigger_reads = 0;   // that a fault has answered with 403
+  std::set<std::string>
+      cut_histories;           // names of objects whose watch has ended before its events came
+  bool has_lagged = false;     // a fault has delayed watches at some time
+  unsigned trigger_reads = 0;  // by the replicas; each run of a rule begins with one
+  unsigned forbidden_trigger_reads = 0;  // that a fault has answered with 403
 };
 
 // The JSON of a value in a Secret of the journal.
