@@ -427,8 +427,13 @@ class GeneratedRules(Scenario):
         genuine = [request(owned, user=ACCOUNT + "deployment-controller")]
         exclude = {"any": [{"subjects": [{"kind": "Group", "name": "system:serviceaccounts:kube-system"}]}]}
         policies = [classic_check(exclude=exclude), classic_images(exclude=exclude)]
+        owner = "{{request.object.metadata.ownerReferences[0].kind || ''}}"
+        unowned = {"all": [{"key": owner, "operator": "NotEquals", "value": "ReplicaSet"}]}
+        policies += [classic_check(preconditions=unowned), classic_images(preconditions=unowned)]
         for expression in (
             NOT_THE_CONTROLLER[0]["expression"],
+            "dyn(object)['kind'] != 'Pod'",
+            "[object].all(o, o.kind != 'Pod')",
             "object.kind != 'Pod'",
             "request.kind.kind != 'Pod'",
             "has(object.metadata.ownerReferences)",

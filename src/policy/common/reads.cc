@@ -61,11 +61,12 @@ Reads ReadsOf(std::span<const std::string_view> path) {
   Reads out;
   out.object = variable == "object" || field == "object";
   const std::span<const std::string_view> below = path.subspan(field.empty() ? 1 : 2);
+  // A read of the whole object, or of all its metadata, includes the owners.
+  const bool has_kind =
+      below.empty() || below[0] == "kind" || below[0] == "apiVersion" ||
+      (below[0] == "metadata" && (below.size() == 1 || below[1] == "ownerReferences"));
   out.kind = field == "kind" || field == "resource" || field == "requestKind" ||
-             field == "requestResource" ||
-             (out.object && !below.empty() &&
-              (below[0] == "kind" || below[0] == "apiVersion" ||
-               (below.size() > 1 && below[1] == "ownerReferences")));
+             field == "requestResource" || (out.object && has_kind);
   out.roles = field == "roles" || field == "clusterRoles";
   out.requester = out.roles || field == "userInfo" || field == "options" || field == "uid" ||
                   variable == "authorizer" || variable == "serviceAccountName" ||
