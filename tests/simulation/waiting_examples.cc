@@ -102,6 +102,19 @@ void ARejectedUpdateIsNotCreditedWithAScaling() {
   Expect(runs_during({{kToggleReplicas}, {kScale}, {kScale}}) == 1);
 }
 
+// A later update hides the version that the first one has made, and each read of the watch history
+// takes a second.
+void AnUpdateReadsItsHistoryOnceForAllRules() {
+  Example e;
+  e.Begin({.data = Form::kClassic,
+           .password = Form::kClassic,
+           .clone = Form::kClassic,
+           .budget = true,
+           .shared = true});
+  e.DoAtOnce({{kToggleSelection, 0}, {kAnnotateStatus, 0, "data", 3000}});
+  Expect(e.ValueOf("data", 0) == "gone");
+}
+
 // The rule `restart` updates each trigger again, so a second request queues behind the deletion.
 void DeletionsDoNotWaitForEachOther() {
   Example e;
@@ -301,6 +314,7 @@ void RunWaitingExamples() {
     TheOnlyObjectStaysUntilItsReplacementExists(predicts);
   }
   ARejectedUpdateIsNotCreditedWithAScaling();
+  AnUpdateReadsItsHistoryOnceForAllRules();
   DeletionsDoNotWaitForEachOther();
   AnEditDelaysARevocationOnlyIfItMayBeTheCause();
   ARevocationWaitsForTheFormerTriggerOfItsBinding();

@@ -275,12 +275,10 @@ std::string OriginOf(const std::string& request, const TriggerRule& rule) {
       doc::WithoutEntry(arena, doc::WithoutEntry(arena, *parsed, "object"), "oldObject"));
 }
 
-base::Result<std::string> RequestAsSeenBy(const TriggerRule& rule, ClusterClient& client,
-                                          const Value& recorded, const ObjectRef& ref,
-                                          const Value& stored) {
+base::Result<std::string> WithStoredVersion(ClusterClient& client, const Value& recorded,
+                                            const ObjectRef& ref, const Value& stored) {
   PC_ASSIGN(const match::AdmissionRequest request, engine::ReadRequest(recorded));
-  if (!rule.generates || rule.is_cel() || !request.sub_resource.empty() ||
-      !request.object.is_map() || stored.is_null())
+  if (!request.sub_resource.empty() || !request.object.is_map() || stored.is_null())
     return json::ToString(recorded);
   base::Arena arena;
   Value after = stored;

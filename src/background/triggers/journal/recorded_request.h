@@ -103,13 +103,14 @@ base::Result<Fate> FateOf(ClusterClient& client, const PolicyView& view,
 base::Result<Fate> FateByOwnPolicies(ClusterClient& client, const PolicyView& view,
                                      const match::AdmissionRequest& request);
 
-// Takes a successful request, and returns the JSON with which `rule` is evaluated. For most rules,
-// that is `recorded` itself. As in Kyverno, a generate rule of a ClusterPolicy or Policy sees
-// `object` with the resourceVersion that the write gave it. `stored` is the object `ref` as it was
-// seen after the request, or null. It blocks on the API server, so call it from a job.
-base::Result<std::string> RequestAsSeenBy(const TriggerRule& rule, ClusterClient& client,
-                                          const doc::Value& recorded, const ObjectRef& ref,
-                                          const doc::Value& stored);
+// As in Kyverno, a generate rule of a ClusterPolicy or Policy sees `object` with the
+// resourceVersion that the write gave it. Other rules see the request as it was recorded.
+inline bool SeesStoredVersion(const TriggerRule& rule) { return rule.generates && !rule.is_cel(); }
+// Returns the JSON of a successful request with that resourceVersion. `stored` is the object `ref`
+// as it was seen after the request, or null. It can wait a second for the API server, so call it
+// from a job.
+base::Result<std::string> WithStoredVersion(ClusterClient& client, const doc::Value& recorded,
+                                            const ObjectRef& ref, const doc::Value& stored);
 
 }  // namespace portcullis::background
 

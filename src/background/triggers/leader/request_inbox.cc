@@ -327,6 +327,8 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
     if (!request.sub_resource.empty())
       trigger = MetadataField(request.old_object, "uid").empty() ? stored[ref.Path()]
                                                                  : request.old_object;
+    const Value recorded = MapAt(record->entry, "request");
+    std::string with_version;  // read once for all rules
     for (auto id = rules.rbegin(); id != rules.rend(); ++id) {
       if (!id->is_string() || RepeatsCreation(records, item->first, *id) ||
           !handled.insert(RivalKey(request).append(id->as_string())).second)
@@ -336,11 +338,12 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
         if (known.started_creations.contains(creation)) continue;
         batch.creations.insert(creation);
       }
-      const Value recorded = MapAt(record->entry, "request");
-      std::string seen = json::ToString(recorded);
-      if (const TriggerRule* rule = view.catalog->FindRule(id->as_string())) {
-        PC_ASSIGN(seen, RequestAsSeenBy(*rule, env.client, recorded, ref, after));
+      const TriggerRule* rule = view.catalog->FindRule(id->as_string());
+      const bool needs_version = rule != nullptr && SeesStoredVersion(*rule);
+      if (needs_version && with_version.empty()) {
+        PC_ASSIGN(with_version, WithStoredVersion(env.client, recorded, ref, after));
       }
+      std::string seen = needs_version ? with_version : json::ToString(recorded);
       batch.accepted.push_front({ref, std::string(MetadataField(trigger, "uid")),
                                  std::string(id->as_string()), std::move(seen), is_own,
                                  IsUpdateOfObject(request), std::string(request.uid)});

@@ -11,6 +11,7 @@
 #include "background/triggers/run/downstream_calls.h"
 #include "background/triggers/run/recorded_update.h"
 #include "engine/review.h"
+#include "json/json.h"
 
 namespace portcullis::background {
 namespace {
@@ -112,7 +113,10 @@ base::Result<std::vector<RequestedWork>> WorkOfRequest(ClusterClient& client,
   if (disposal == Disposal::kWait) return Transient("its request may still be stored");
   if (disposal != Disposal::kHandle) return out;
   if (needs_request) {
-    PC_ASSIGN(std::string seen, RequestAsSeenBy(rule, client, given, ref, stored));
+    std::string seen = json::ToString(given);
+    if (SeesStoredVersion(rule)) {
+      PC_ASSIGN(seen, WithStoredVersion(client, given, ref, stored));
+    }
     const bool is_evidence = IsUpdateOfObject(request) && rule.TakesUpdatesAsEvidence();
     out.push_back(
         {rule.id, ref, uid, is_evidence ? kUpdated | kUpdateRecorded : 0U, std::move(seen)});
