@@ -274,6 +274,28 @@ void AKeptClaimDoesNotStopAConversion() {
   Expect(PolicyOf(binding) == "new" && BoundUser(binding) == "ann");
 }
 
+// Both triggers are created in the second of the password. The later one takes it over, and its
+// retry must not take the password for one that its own unfinished creation has made.
+void ARetriedCreationKeepsAPasswordThatItHasTaken() {
+  TeamCluster c(1);
+  c.Create(R"x({"apiVersion":"policies.kyverno.io/v1","kind":"GeneratingPolicy",
+      "metadata":{"name":"logins"},"spec":{"evaluation":{"synchronize":{"enabled":true}},
+      "matchConstraints":{"resourceRules":[{"apiGroups":["apps"],"apiVersions":["v1"],
+        "resources":["deployments"],"operations":["CREATE"]}]},"generate":[{"expression":
+      "generator.Apply('team-0', ['shared', object.metadata.name].map(name, )x"
+           R"x({'apiVersion': dyn('v1'), 'kind': dyn('Secret'), 'metadata': dyn({'name': name}), )x"
+           R"x('stringData': dyn({'v': random('[a-z]{16}')})}))"}]}})x");
+  c.Refuse([](const match::AdmissionRequest& request) { return request.name == "bob"; });
+  c.RunFor(kUntilListed + 1000 - c.now() % 1000);
+  const auto password = [&c] { return MapAt(c.server().Find("secrets/team-0/shared"), "data"); };
+  c.Create(R"({"kind":"Deployment","metadata":{"namespace":"team-0","name":"ann"}})");
+  c.RunFor(300);
+  const Value before = password();
+  c.Deploy("bob");
+  c.RunFor(kResyncPeriod);
+  Expect(before.size() == 1 && doc::DataEqual(password(), before));
+}
+
 }  // namespace
 
 void RunKeptExamples() {
@@ -300,6 +322,7 @@ void RunKeptExamples() {
     Expect(Simulate(TenantHistory::Draw(seed), seed, QuietLog()).problem.empty());
   AKeptClaimStaysListedIfItsPolicyReturnsForAMoment();
   AKeptClaimDoesNotStopAConversion();
+  ARetriedCreationKeepsAPasswordThatItHasTaken();
   FailingTriggersDoNotFightOverASharedObject();
   ARenamedPasswordIsListedUntilItsNameReturns();
   for (const bool rotates : {false, true})

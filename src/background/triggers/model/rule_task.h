@@ -72,6 +72,9 @@ enum Cause : unsigned {
   // An earlier attempt for this recorded update has written all objects with random values, and has
   // failed only for others. The retries keep those values.
   kValuesReplaced = 65536,
+  // An earlier attempt may have taken an object from another trigger or rule. The password in such
+  // an object is in use, however new it is.
+  kHasTaken = 131072,
 };
 
 // Returns true if a synchronized rule needs a trigger's original request to generate the same
@@ -376,7 +379,7 @@ struct RuleOutcome {
   // The ID of the rule that the run has chosen among RuleTask::predecessors.
   std::string predecessor;
   bool has_taken_over = false;
-  // The Cause bits kUnfinished and kValuesReplaced, if a retry of this run needs them.
+  // The Cause bits kUnfinished, kValuesReplaced and kHasTaken, if a retry of this run needs them.
   unsigned retry_causes = 0;
   // The ObjectRef::Key of each object that the rule generates, but has failed to create, read or
   // take over. It is nullopt if the run has not found out what the rule generates.

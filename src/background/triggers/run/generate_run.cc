@@ -352,8 +352,10 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
   // may be lost.
   if (const Owner former = OwnerOf(live);
       !former.rule.empty() && former != owner_ &&
-      IsAnyOf(decision.action, Action::kRelabel, Action::kOverwrite))
+      IsAnyOf(decision.action, Action::kRelabel, Action::kOverwrite)) {
     out_.taken.emplace_back(object, former);
+    if (rule_.is_random) out_.retry_causes |= kHasTaken;
+  }
   Synchronized result{false, live};
   switch (decision.action) {
     case Action::kRelabel: {

@@ -130,7 +130,7 @@ base::Result<void> GenerateRun::EvaluateAgain() {
 
 base::Result<bool> GenerateRun::IsOfUnfinishedCreation(const Value& live) {
   // An older Secret has come from another trigger, and is in use.
-  if (!IsCreation() || OwnerOf(live) != owner_ ||
+  if (!IsCreation() || Has(kHasTaken) || OwnerOf(live) != owner_ ||
       CreationOf(live).seconds < CreationOf(TriggerObject()).seconds)
     return false;
   for (const auto& [key, both] : *results_) {
