@@ -288,6 +288,18 @@ void APasswordThatMovesDuringAListKeepsItsHeir() {
   Expect(before.size() == 2 && c.Uids() == before);
 }
 
+// What remains of the old policy reads no requester, so it can tell that it no longer wants the
+// claim for the workload from Kyverno's time.
+void AClaimKeepsItsHeirUntilItHasMoved() {
+  SharedData c({.is_cel = true, .reads_requester = true, .follows_kyverno = true});
+  const Names before = c.Uids();
+  c.Play({.action = ShareAction::kSplitPolicy, .is_second_kind = true});
+  const std::string visitor = c.Add();
+  c.Play({.action = ShareAction::kSplitPolicy});
+  c.Remove(visitor, kResyncPeriod);
+  Expect(before.size() == 2 && c.Uids() == before);
+}
+
 // The edit keeps the new policy from taking the ConfigMap over for the remaining trigger.
 void AnEditedObjectThatMayHaveMovedSurvivesItsOwner() {
   TeamCluster c(1);
@@ -508,6 +520,7 @@ void RunShareExamples() {
   DataThatAnotherPolicyTakesStaysForItsFormerWorkload();
   AWaitingDeletionDelaysNoRemovalOfItsRule();
   APasswordThatMovesDuringAListKeepsItsHeir();
+  AClaimKeepsItsHeirUntilItHasMoved();
   AnEditedObjectThatMayHaveMovedSurvivesItsOwner();
   UnsharedDataGoesInTheMiddleOfASplit();
   DataWaitsForAnHeirThatCannotTakeItOver();

@@ -161,6 +161,7 @@ class GeneratedObjects {
   };
   using Key = kube::Informer<Seen>::Key;
   struct Contenders {
+    ObjectRef object;
     std::set<Owner> owners;
     bool is_irreplaceable = false;
   };
@@ -216,7 +217,10 @@ class GeneratedObjects {
   void OnSource(Sources& sources, const ObjectRef& ref, const Labels* before, const Labels* after);
   void NotifyOfSource(const Owner& owner, const ObjectRef& source) const;
   const Seen* Find(const ObjectRef& ref) const;
-  void Contest(const Owner& owner, const std::string& key, bool is_irreplaceable);
+  void Contest(const Owner& owner, const ObjectRef& object, bool is_irreplaceable);
+  // Returns whether the object still has the rule's labels, although an edit has removed its kind
+  // from the rule. Its heirs must then stay known, for the rule that takes it over.
+  bool HasLeftRule(const TriggerRule& rule, const ObjectRef& object) const;
   // The object has passed to `to`, or is about to. This makes the trigger of `from` an heir at
   // once, because the new trigger may be gone before the rule has run for the old one again. If an
   // irreplaceable object passes to another rule, it also takes its other heirs along. `rule` is the

@@ -11,7 +11,9 @@
 
 namespace portcullis::background {
 
-void GeneratedObjects::Contest(const Owner& owner, const std::string& key, bool is_irreplaceable) {
+void GeneratedObjects::Contest(const Owner& owner, const ObjectRef& object, bool is_irreplaceable) {
+  const std::string key = object.Key();
+  contenders_[key].object = object;
   contenders_[key].owners.insert(owner);
   contenders_[key].is_irreplaceable |= is_irreplaceable;
   states_.Edit(owner).contested.insert(key);
@@ -27,7 +29,7 @@ void GeneratedObjects::NoteTaken(const Owner& from, const Owner& to, const Trigg
   // The former rule may still want the object, and runs again only once the watch shows the change.
   if (has_new_rule && env_.view->catalog->FindRule(from.rule) != nullptr &&
       states_.Of(from).Find(object.uid) != nullptr)
-    Contest(from, key, is_irreplaceable);
+    Contest(from, object.ref, is_irreplaceable);
   std::set<std::string> triggers{from.trigger_uid};
   if (has_new_rule && contenders_.contains(key)) {
     for (const Owner& other : contenders_.at(key).owners) {
@@ -45,7 +47,7 @@ void GeneratedObjects::NoteTaken(const Owner& from, const Owner& to, const Trigg
                             (!lacks_request || callbacks_.is_running(heir));
     const bool is_gone = !may_be_new && callbacks_.is_gone(heir);
     if (heir == to || is_gone || (lacks_request && !is_irreplaceable)) continue;
-    Contest(heir, key, is_irreplaceable);
+    Contest(heir, object.ref, is_irreplaceable);
     // A new rule may not want the object for this trigger. And a running job may have read the
     // object before it was taken, so that it would withdraw the heir.
     if (has_new_rule || callbacks_.is_running(heir)) callbacks_.notify(heir, kResync, nullptr);
@@ -76,6 +78,12 @@ void GeneratedObjects::Withdraw(const Owner& owner,
   });
 }
 
+bool GeneratedObjects::HasLeftRule(const TriggerRule& rule, const ObjectRef& object) const {
+  const Seen* seen = Find(object);
+  return seen != nullptr && seen->owner.rule == rule.id &&
+         !rule.CanGenerate(object.resource->group, object.resource->kind);
+}
+
 void GeneratedObjects::LearnContested(const Owner& owner, const RuleTask& task,
                                       const RuleOutcome& outcome) {
   // A request that the rule does not match is only one among many, and shows nothing.
@@ -88,14 +96,17 @@ void GeneratedObjects::LearnContested(const Owner& owner, const RuleTask& task,
   // A brief error, even a refusal, must not end the trigger's claim to an object.
   const bool is_retried_soon = outcome.is_repeated() || (outcome.error && task.has_quick_retry);
   Withdraw(owner, [&](const std::string& key) {
-    const bool may_be_wanted = !is_gone && (!outcome.unwritten || outcome.unwritten->contains(key));
-    return may_be_wanted && (is_retried_soon || contenders_.at(key).is_irreplaceable);
+    if (is_gone) return false;
+    const Contenders& contenders = contenders_.at(key);
+    if (contenders.is_irreplaceable && HasLeftRule(*task.rule, contenders.object)) return true;
+    const bool may_be_wanted = !outcome.unwritten || outcome.unwritten->contains(key);
+    return may_be_wanted && (is_retried_soon || contenders.is_irreplaceable);
   });
   for (const ObjectRef& object : outcome.contested) {
     const Seen* seen = Find(object);
     const Downstream other{
         .ref = object, .uid = {}, .was_clone = seen != nullptr && seen->source != 0};
-    Contest(owner, object.Key(), IsIrreplaceable(other, task.rule->is_random));
+    Contest(owner, object, IsIrreplaceable(other, task.rule->is_random));
     // The contested object may have been deleted since the rule read it.
     if (!before.contains(object.Key()) && seen == nullptr)
       callbacks_.notify(owner, kResync, nullptr);
