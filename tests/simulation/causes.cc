@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "background/policy_key.h"
 #include "kube/lease.h"
 
 namespace portcullis::simulation {
@@ -213,6 +214,18 @@ std::string_view Causes::OfUnclaimed(std::string_view rule, const Value& trigger
       return "the last version of its policy is not known";
   }
   return {};
+}
+
+bool EndsFailureOfDeletedTrigger(const Write& write, const Listing& before, ApiServer& server) {
+  const auto has_failed = [&](const background::Backlog::Item& item) {
+    const auto is_trigger = [&item](const auto& one) {
+      return Described(one.second) == item.object;
+    };
+    return item.state == BacklogState::kFailed &&
+           background::PolicyKey::OfRule(item.rule).name == MetadataField(write.object(), "name") &&
+           std::ranges::none_of(server.objects(), is_trigger);
+  };
+  return write.subresource == "status" && std::ranges::any_of(before, has_failed);
 }
 
 }  // namespace portcullis::simulation

@@ -88,6 +88,10 @@ class Causes {
   std::map<std::string, std::uint64_t> deleted_triggers_;        // by UID
 };
 
+// A recorded request that keeps failing is tried at growing intervals, and only such an attempt
+// finds its trigger gone. Returns whether the write can be the policy's status after that.
+bool EndsFailureOfDeletedTrigger(const Write& write, const Listing& before, ApiServer& server);
+
 }  // namespace portcullis::simulation
 
 #endif  // PORTCULLIS_TESTS_SIMULATION_CAUSES_H_

@@ -239,7 +239,9 @@ class Judge : private Model {
           !IsReleased(write.before) && !(lacks_key && (is_takeover || MayBeUnknown(life))))
         Break(1, write.Key() + " loses an edit that its rule keeps");
       if (rule == "password" && !lacks_key) draws_.Check(write, 3);
-      held_at_switch_.erase(UidOf(write.before));
+      if (held_at_switch_.erase(UidOf(write.before)) != 0 &&
+          (!keeps_trigger || observations_.unanswered.contains(write.version)))
+        stale_holds_.emplace(UidOf(write.before), TriggerUidOf(write.before));
       updates_held_at_switch_.erase(UidOf(write.before));
     }
     if (is_takeover) {
@@ -388,6 +390,8 @@ class Judge : private Model {
   void CheckHold(const std::string& key, std::string_view rule, const Value& trigger) {
     const Value object = Find(key);
     const Life& life = lives_[UidOf(object)];
+    if (stale_holds_.contains({UidOf(object), TriggerUidOf(object)}))
+      return NeedCause(key, "held", "its trigger's hold from before the switch is still stored");
     if (!predicts_)
       return NeedCause(key, "held",
                        held_at_switch_.contains(UidOf(object)) || life.has_dormant_hold
@@ -468,6 +472,9 @@ class Judge : private Model {
   std::set<std::string> updates_held_at_switch_;  // some of those
   std::set<std::string> late_objects_;            // UIDs: created just after their policy had gone
   std::set<std::string> excluded_objects_;  // or just after it had come back without their trigger
+  // The UIDs of a held object and its trigger, if the object was then written for another trigger,
+  // or without an answer.
+  std::set<std::pair<std::string, std::string>> stale_holds_;
   std::uint64_t now_ = 0;
   std::map<std::string, Life> lives_;               // by UID
   std::map<std::string, Life> lost_;                // by key: what a user has deleted
@@ -483,20 +490,6 @@ class Judge : private Model {
   std::map<std::uint64_t, std::string_view> checkpoints_;  // packed, by time
   std::map<std::uint64_t, int> holders_;                   // of the Lease, by time
 };
-
-// A recorded request that keeps failing is tried at growing intervals, and only such an attempt
-// finds its trigger gone. Returns whether the write can be the policy's status after that.
-bool EndsFailureOfDeletedTrigger(const Write& write, const Listing& before, ApiServer& server) {
-  const auto has_failed = [&](const background::Backlog::Item& item) {
-    const auto is_trigger = [&item](const auto& one) {
-      return Described(one.second) == item.object;
-    };
-    return item.state == BacklogState::kFailed &&
-           background::PolicyKey::OfRule(item.rule).name == MetadataField(write.object(), "name") &&
-           std::ranges::none_of(server.objects(), is_trigger);
-  };
-  return write.subresource == "status" && std::ranges::any_of(before, has_failed);
-}
 
 }  // namespace
 
