@@ -207,7 +207,14 @@ class ShareJudge {
       return other.data() == next.data() && other.creation->time < gone->time + kUntilDeleted &&
              (other.deletion == nullptr || other.deletion->version > gone->version);
     };
-    if (!std::ranges::any_of(workloads_, bridges_the_gap) && !MayOutliveOwner(write.before))
+    const auto has_left_lately = [&](const auto& item) {
+      return item.second > gone->time && item.second < write.time &&
+             item.second + kUntilDeleted > next.creation->time;
+    };
+    const auto& left = parts_.at(UidOf(write.before)).left_milliseconds;
+    if (!std::ranges::any_of(workloads_, bridges_the_gap) && !MayOutliveOwner(write.before) &&
+        !verdict_.Allow("inherited: a deleted workload's request has just passed it on",
+                        history_.reads_requester && std::ranges::any_of(left, has_left_lately)))
       verdict_.Break(25, write.Key() + " passes to a workload that came after its trigger went");
   }
 
