@@ -300,6 +300,27 @@ void AClaimKeepsItsHeirUntilItHasMoved() {
   Expect(before.size() == 2 && c.Uids() == before);
 }
 
+// No policy generates the claim any more, so neither workload has a reason to hand it over.
+void AClaimThatHasLeftItsRuleStaysWithItsWorkload() {
+  TeamCluster c(1);
+  const TeamCluster::Policy policy{.name = "old", .parts = {"files", "claim"}, .is_cel = true};
+  // Without this suffix, both workloads share the claim `files`.
+  const std::string suffix = " + '-' + object.metadata.name";
+  std::string json = policy.Json();
+  c.Create(json.erase(json.find(suffix), suffix.size()));
+  c.RunFor(kUntilListed);
+  for (const char* user : {"ann", "bob"}) c.Deploy(user);
+  const auto claim = [&c] { return c.server().Find("persistentvolumeclaims/team-0/files"); };
+  const Value before = claim();
+  c.GiveUpFirstPart(policy, /*is_split=*/true);
+  c.RunFor(kResyncPeriod);
+  Expect(!before.is_null() && doc::DataEqual(claim(), before));
+  c.Undeploy("bob");
+  Expect(UidOf(claim()) == UidOf(before));
+  c.Undeploy("ann");
+  Expect(claim().is_null());
+}
+
 // The edit keeps the new policy from taking the ConfigMap over for the remaining trigger.
 void AnEditedObjectThatMayHaveMovedSurvivesItsOwner() {
   TeamCluster c(1);
@@ -521,6 +542,7 @@ void RunShareExamples() {
   AWaitingDeletionDelaysNoRemovalOfItsRule();
   APasswordThatMovesDuringAListKeepsItsHeir();
   AClaimKeepsItsHeirUntilItHasMoved();
+  AClaimThatHasLeftItsRuleStaysWithItsWorkload();
   AnEditedObjectThatMayHaveMovedSurvivesItsOwner();
   UnsharedDataGoesInTheMiddleOfASplit();
   DataWaitsForAnHeirThatCannotTakeItOver();

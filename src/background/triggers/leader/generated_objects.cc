@@ -195,6 +195,9 @@ ObjectFacts GeneratedObjects::FactsOf(const Owner& owner, const Downstream& obje
       .is_copy = seen != nullptr && !seen->is_original && !object.is_confirmed};
   const auto found = contenders_.empty() ? contenders_.end() : contenders_.find(object.ref.Key());
   if (found == contenders_.end()) return out;
+  // The rule generates such an object for no trigger, so it passes on only when its own is gone.
+  const TriggerRule* rule = env_.view->catalog->FindRule(owner.rule);
+  if (rule != nullptr && HasLeftRule(*rule, object.ref) && !callbacks_.is_gone(owner)) return out;
   // A trigger that seems to be gone is the last choice, because its watch may only be late.
   const Owner* heir = nullptr;
   for (const Owner& other : found->second.owners) {
