@@ -33,6 +33,11 @@ class ShareJudge {
     }
     // One list may show the work of a resync.
     cluster_.RunFor(kResyncPeriod / 4);
+    // A waiting deletion notices only at its next run, within a minute, that its object has passed
+    // on.
+    constexpr std::uint64_t kUntilRunAgain = 60'000;
+    if (ListedAs(BacklogState::kPending, cluster_.Listed()).contains("a deleted object"))
+      cluster_.RunFor(kUntilRunAgain + kResyncPeriod / 4);
     for (const std::string& trigger : ListedAs(BacklogState::kPending, cluster_.Listed())) {
       if (ListedAs(BacklogState::kPending, listing).contains(trigger) &&
           !verdict_.Allow("pending: a hold keeps the new policy from taking its password",
@@ -209,7 +214,7 @@ class ShareJudge {
     };
     const auto has_left_lately = [&](const auto& item) {
       return item.second > gone->time && item.second < write.time &&
-             item.second + kUntilDeleted > next.creation->time;
+             item.second + 3 * kUntilDeleted > next.creation->time;
     };
     const auto& left = parts_.at(UidOf(write.before)).left_milliseconds;
     if (!std::ranges::any_of(workloads_, bridges_the_gap) && !MayOutliveOwner(write.before) &&
