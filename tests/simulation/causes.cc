@@ -176,9 +176,11 @@ std::string_view Causes::OfHeldDeletion(std::string_view rule, const Value& obje
              one.second <= AfterWorking(ending.time, kLongestLag);
     };
     if (std::ranges::any_of(switches_, is_near)) return "the rule did not synchronize at the time";
+    // A recorded update can wait behind two others, each of which reads the watch history twice.
+    constexpr std::uint64_t kUntilCompared = 7000;
     const auto follows_at_once = [&](const Ending& next) {
       return next.kind != ending.kind && next.time >= ending.time &&
-             next.time <= AfterWorking(ending.time, kGracePeriod / 2) &&
+             next.time <= AfterWorking(ending.time, kUntilCompared) &&
              (!next.trigger_uid.empty() || !ending.trigger_uid.empty());
     };
     if (std::ranges::any_of(endings, follows_at_once)) return "two causes came together";
