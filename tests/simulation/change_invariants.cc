@@ -190,6 +190,10 @@ class ChangeJudge {
         policy_versions_.at(successor) > policy_versions_.at(PolicyOf(object));
     const bool is_binding = object.StringAt("kind") == "RoleBinding";
     const auto is_older = [&](const App* other) { return other->created < change.to; };
+    const auto has_just_failed = [&](const App* other) {
+      return excuses_.MayBeUnwatched(other->created, write.time) &&
+             excuses_.HasFailedCallBetween(other->created, write.time);
+    };
     const bool has_gone_before = gone_in_split_.contains({trigger.ns, RuleOf(object)}) &&
                                  std::ranges::all_of(wanting, is_older);
     if (is_in_split) gone_in_split_.emplace(trigger.ns, RuleOf(object));
@@ -198,7 +202,8 @@ class ChangeJudge {
         !verdict.Allow("deleted at once: it left its policy before the new one was applied",
                        is_in_split && was_removed_first) &&
         !verdict.Recognise(KnownOutcome::kBindingOfFailingHeir,
-                           is_binding && HaveCallsFailedSinceChange(change, write.time)) &&
+                           is_binding && (HaveCallsFailedSinceChange(change, write.time) ||
+                                          std::ranges::all_of(wanting, has_just_failed))) &&
         !verdict.Allow("deleted again: after a split, the new policy never ran for older triggers",
                        has_gone_before && !is_binding) &&
         !verdict.Recognise(KnownOutcome::kBindingAfterSplit, has_gone_before && is_binding))
@@ -300,6 +305,23 @@ class ChangeJudge {
     return !app.has_owner || (is_left && IsBindingWithoutRequest(owner, listing));
   }
 
+  // In a merge, a password moves only once the removal of the other rule is confirmed too. Late
+  // watches can put that off until the password's own rule has ended.
+  bool HasAwaitedUnconfirmedRule(const Value& object, const Listing& listing) {
+    const auto removed = deleted_policies_.find(PolicyOf(object));
+    const auto is_unconfirmed = [&](const auto& other) {
+      constexpr std::uint64_t kOneChange = 1000;
+      return other.second <= removed->second + kOneChange &&
+             removed->second <= other.second + kOneChange &&
+             cluster_.observations().cut_histories.contains(other.first);
+    };
+    return verdict.Allow(
+        "left: the last version of a merged policy is not known",
+        RuleOf(object) == "password" && removed != deleted_policies_.end() &&
+            ListedAs(BacklogState::kUnclaimed, listing).contains(Described(object)) &&
+            std::ranges::any_of(deleted_policies_, is_unconfirmed));
+  }
+
   void CheckFollows(const std::string& key, const Value& object, const Listing& listing) {
     const ChangeActor::Policy& policy = actor_.PolicyFor(RuleOf(object));
     const bool is_current = object.StringAt("kind") != "ConfigMap" ||
@@ -314,7 +336,7 @@ class ChangeJudge {
     const bool awaits_replacement = PolicyOf(object) != policy.name && trigger.ns == "team-0" &&
                                     !cluster_.server().Find("policies/team-0/rival").is_null() &&
                                     std::ranges::any_of(listing, is_refusal);
-    if (!IsBindingWithoutRequest(object, listing) &&
+    if (!IsBindingWithoutRequest(object, listing) && !HasAwaitedUnconfirmedRule(object, listing) &&
         !verdict.Recognise(KnownOutcome::kRefusedReplacement, awaits_replacement))
       verdict.Break(12, key + " does not follow its new rule");
   }

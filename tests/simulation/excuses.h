@@ -145,6 +145,9 @@ class Excuses {
   bool HasFailedCallNear(std::uint64_t time) const {
     return Has({kFailedCall}, time - kUnderWay, time + kUntilRetried);
   }
+  bool HasFailedCallBetween(std::uint64_t from, std::uint64_t to) const {
+    return Has({kFailedCall}, from, to);
+  }
   // Whether each third of that time has had a failed call.
   bool HasFailedCallsThroughout(std::uint64_t from, std::uint64_t to) const {
     const std::uint64_t third = (to - from) / 3;
