@@ -34,6 +34,8 @@ add_test(NAME share_22000933_simulation COMMAND controller_simulator --shares 1 
 add_test(NAME share_22001457_simulation COMMAND controller_simulator --shares 1 22001457)
 # A deleted workload's request takes the password from one that the late watch has not shown yet.
 add_test(NAME share_45001659_simulation COMMAND controller_simulator --shares 1 45001659)
+# A takeover needs a stored mark, and every other attempt fails.
+add_test(NAME failing_takeover_simulation COMMAND controller_simulator --changes 1 115000047)
 # A new trigger adopts the held password of a deleted one, which must not become its heir.
 add_test(NAME dead_heir_simulation COMMAND controller_simulator 1 52000425)
 add_test(NAME simulated_api_server COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/contract.py $<TARGET_FILE:controller_simulator>)

@@ -78,8 +78,11 @@ SyncMarks MarksAfter(const TriggerState& state, const RuleTask& task, const Rule
   if (!outcome.IsTriggerGone(task)) {
     const bool has_compared_all = (outcome.has_decided_all() && outcome.matched) ||
                                   std::ranges::none_of(state.objects, is_uncompared);
+    // A failed attempt keeps the mark of a takeover, or each retry would have to store it again.
+    const bool awaits_takeover =
+        outcome.wants_takeover || (out.needs_comparison && outcome.error && state.objects.empty());
     out.needs_comparison =
-        outcome.wants_takeover || (task.migration.needs_comparison && !has_compared_all);
+        awaits_takeover || (task.migration.needs_comparison && !has_compared_all);
   }
   out.is_behind = (out.is_behind && !outcome.has_decided_all()) || out.needs_comparison ||
                   !out.held_updates.empty() || !outcome.held.empty() ||
