@@ -322,6 +322,22 @@ class ChangeJudge {
             std::ranges::any_of(deleted_policies_, is_unconfirmed));
   }
 
+  // Calls have kept the successor from taking a claim or password over, until that policy was
+  // deleted too. The next one came after the grace period, so the object stays.
+  bool HasOutlastedSuccessor(const Value& object, const Listing& listing) {
+    const auto removed = deleted_policies_.find(PolicyOf(object));
+    const auto has_failed_until = [&](const auto& successor) {
+      return successor.second > removed->second + kGracePeriod &&
+             excuses_.HasFailedCallsThroughout(removed->second, successor.second);
+    };
+    return verdict.Allow(
+        "left: calls failed until its successor was deleted too",
+        (RuleOf(object) == "files" || RuleOf(object) == "password") &&
+            removed != deleted_policies_.end() &&
+            ListedAs(BacklogState::kUnclaimed, listing).contains(Described(object)) &&
+            std::ranges::any_of(deleted_policies_, has_failed_until));
+  }
+
   void CheckFollows(const std::string& key, const Value& object, const Listing& listing) {
     const ChangeActor::Policy& policy = actor_.PolicyFor(RuleOf(object));
     const bool is_current = object.StringAt("kind") != "ConfigMap" ||
@@ -337,6 +353,7 @@ class ChangeJudge {
                                     !cluster_.server().Find("policies/team-0/rival").is_null() &&
                                     std::ranges::any_of(listing, is_refusal);
     if (!IsBindingWithoutRequest(object, listing) && !HasAwaitedUnconfirmedRule(object, listing) &&
+        !HasOutlastedSuccessor(object, listing) &&
         !verdict.Recognise(KnownOutcome::kRefusedReplacement, awaits_replacement))
       verdict.Break(12, key + " does not follow its new rule");
   }
