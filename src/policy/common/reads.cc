@@ -61,10 +61,12 @@ Reads ReadsOf(std::span<const std::string_view> path) {
   Reads out;
   out.object = variable == "object" || field == "object";
   const std::span<const std::string_view> below = path.subspan(field.empty() ? 1 : 2);
-  // A read of the whole object, or of all its metadata, includes the owners.
-  const bool has_kind =
-      below.empty() || below[0] == "kind" || below[0] == "apiVersion" ||
-      (below[0] == "metadata" && (below.size() == 1 || below[1] == "ownerReferences"));
+  // All of `request.object`, or of the metadata, includes the owners. All of CEL's `object` does
+  // not count, because ReadsOf(Expression) sees which keys are selected from it later.
+  const bool has_kind = below.empty() ? !field.empty()
+                                      : below[0] == "kind" || below[0] == "apiVersion" ||
+                                            (below[0] == "metadata" &&
+                                             (below.size() == 1 || below[1] == "ownerReferences"));
   out.kind = field == "kind" || field == "resource" || field == "requestKind" ||
              field == "requestResource" || (out.object && has_kind);
   out.roles = field == "roles" || field == "clusterRoles";
@@ -86,8 +88,11 @@ Reads ReadsOf(const Expression& expression) {
   // Maps each node to the node that selects a key from it, such as `a` to `a.b`.
   std::vector<cel::ExprId> selected_by(ast.size(), cel::kNoExpr);
   for (cel::ExprId id = 1; id < ast.size(); ++id) {
-    if (const auto selection = KeySelectionOf(ast, ast.node(id)))
-      selected_by[selection->operand] = id;
+    const auto selection = KeySelectionOf(ast, ast.node(id));
+    if (!selection) continue;
+    selected_by[selection->operand] = id;
+    // The operand may be a variable that holds the object.
+    out.kind = out.kind || selection->key == "kind" || selection->key == "ownerReferences";
   }
   for (cel::ExprId id = 1; id < ast.size(); ++id) {
     const cel::Reference& reference = checked.references[id];
