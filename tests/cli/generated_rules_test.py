@@ -283,8 +283,14 @@ class GeneratedRules(Scenario):
 
         deployments, jobs = [request(workload("Deployment"))], [request(workload(kind)) for kind in ("Job", "CronJob")]
         self.expect([unless("job-name"), unless("batch.kubernetes.io/job-name")], deployments, jobs)
+        self.expect([unless("batch.kubernetes.io/job-completion-index")], deployments, jobs)
         self.expect([unless("pod-template-hash")], jobs, deployments)
         self.expect([unless("team")], jobs + deployments, [])
+
+    def test_the_name_of_the_request_keeps_a_patch_off_the_template(self):
+        patch = {"expression": "[JSONPatch{op: 'add', path: '/spec/subdomain', value: request.name}]"}
+        policy = cel_mutation(mutations=[{"patchType": "JSONPatch", "jsonPatch": patch}])
+        self.expect([policy], [request(pod())], [request(workload("Deployment"))])
 
     def test_a_repeated_tag_is_no_change_of_the_template(self):
         def repeated(kind):

@@ -202,6 +202,7 @@ void Summarise(const Evaluation& of_target, std::string_view name, Evaluation& o
 doc::Value TrySpec(const MutatingPolicy& rule, const doc::Value& object, RequestContext& context) {
   match::AdmissionRequest request = context.request;
   request.object = object;
+  if (!request.name.empty()) request.name = MapAt(object, "metadata").StringAt("name");
   RequestContext again(request, context);
   again.observer = nullptr;
   Activation activation(rule, again);
@@ -242,6 +243,7 @@ doc::Value WithPodLabels(const doc::Value& workload, autogen::Group group, base:
       {"Job", "job-name"},
       {"Job", "controller-uid"},
       {"Job", "batch.kubernetes.io/job-name"},
+      {"Job", "batch.kubernetes.io/job-completion-index"},
       {"Job", "batch.kubernetes.io/controller-uid"}};
   const std::string_view own = workload.StringAt("kind");
   const auto tokens = doc::ParsePointer(autogen::MovePointer("/metadata/labels", group));
