@@ -43,7 +43,8 @@ add_test(NAME simulated_api_server COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/contract.
 add_executable(hold_examples)
 pc_join(hold_examples change_examples.cc day_two_examples.cc deletion_examples.cc leader_change_examples.cc
         journal_examples.cc kept_examples.cc order_examples.cc waiting_examples.cc hold_examples.cc)
-pc_join(hold_examples known_outcome_examples.cc large_request_examples.cc recording_examples.cc share_examples.cc)
+pc_join(hold_examples known_outcome_examples.cc large_request_examples.cc recording_examples.cc requester_examples.cc
+        share_examples.cc)
 target_link_libraries(hold_examples PRIVATE simulation pc_warnings pc_test_warnings)
 add_test(NAME hold_examples COMMAND hold_examples WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 

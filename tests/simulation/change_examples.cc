@@ -448,25 +448,6 @@ void AnObjectThatTwoTriggersHoldStaysListed(std::uint64_t seed) {
   Expect(stays_listed);
 }
 
-void ACrashDoesNotBringBackAnEarlierUser(std::uint64_t seed) {
-  TeamCluster c(seed);
-  const std::string key = "rolebindings/team-0/editor-ann";
-  c.Apply({"editors", {"editor"}});
-  c.Deploy("ann");
-  c.Patch("deployments/team-0/ann", R"({"metadata":{"labels":{"a":"b"}}})", {}, "bob");
-  const std::uint64_t end = c.now() + kUntilListed;
-  while (BoundUser(c.server().Find(key)) != "bob" && c.now() < end) c.RunFor(1);
-  const std::uint64_t crash = c.now();
-  PlayFault(c, kCrash);
-  PlayFault(c, kErrors);  // so that the request can come after the first pass over the triggers
-  c.RunFor(3 * kResyncPeriod);
-  Names users = {std::string(BoundUser(c.server().Find(key)))};
-  for (const Write& write : c.server().log()) {
-    if (write.time > crash && write.Key() == key) users.emplace(BoundUser(write.after));
-  }
-  Expect(users == Names{"bob"});
-}
-
 // Another webhook delays the old rule's last write until the new rule has taken the others over.
 void ARenamedRuleTakesOverALateObject() {
   TeamCluster c(1);
@@ -530,10 +511,7 @@ void RunChangeExamples() {
     for (const bool is_replaced : {false, true})
       AFailingSuccessorCanBeReplaced(is_split, is_replaced);
   }
-  for (std::uint64_t seed = 1; seed <= 8; ++seed) {
-    ACrashDoesNotBringBackAnEarlierUser(seed);
-    AnObjectThatTwoTriggersHoldStaysListed(seed);
-  }
+  for (std::uint64_t seed = 1; seed <= 8; ++seed) AnObjectThatTwoTriggersHoldStaysListed(seed);
 }
 
 }  // namespace portcullis::simulation

@@ -118,6 +118,7 @@ void RunLargeRequestExamples();
 void RunLeaderChangeExamples();
 void RunOrderExamples();
 void RunRecordingExamples();
+void RunRequesterExamples();
 void RunShareExamples();
 void RunWaitingExamples();
 

@@ -385,6 +385,7 @@ int RunExamples() {
   RunLeaderChangeExamples();
   RunOrderExamples();
   RunRecordingExamples();
+  RunRequesterExamples();
   RunShareExamples();
   RunWaitingExamples();
   AnUpgradeChangesNoObjectAndEndsNoHold();

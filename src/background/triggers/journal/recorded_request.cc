@@ -264,17 +264,6 @@ base::Result<Value> ParseEntry(const std::string& text, base::Arena& arena) {
                         doc::WithEntry(arena, request, "oldObject", before.value));
 }
 
-std::string OriginOf(const std::string& request, const TriggerRule& rule) {
-  base::Arena arena;
-  const base::Result<Value> parsed = json::Parse(request, arena);
-  if (!rule.synchronizes || !parsed.ok() || parsed->StringAt("operation") == "DELETE" ||
-      parsed->Find("subResource") != nullptr)
-    return {};
-  if (rule.reads_old_object) return request;
-  return json::ToString(
-      doc::WithoutEntry(arena, doc::WithoutEntry(arena, *parsed, "object"), "oldObject"));
-}
-
 base::Result<std::string> WithStoredVersion(ClusterClient& client, const Value& recorded,
                                             const ObjectRef& ref, const Value& stored) {
   PC_ASSIGN(const match::AdmissionRequest request, engine::ReadRequest(recorded));

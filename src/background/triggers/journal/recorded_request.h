@@ -72,11 +72,6 @@ JournalEntry EntryFor(const match::AdmissionRequest& request,
 // Parses the JSON of an entry. The member `request` of the result is the AdmissionRequest. If its
 // `oldObject` was stored as a patch to save room, the function rebuilds it.
 base::Result<doc::Value> ParseEntry(const std::string& text, base::Arena& arena);
-// Returns the JSON that a synchronized rule keeps in order to generate the same objects again. That
-// is `request` without `object` and `oldObject`, or all of it if the rule reads `oldObject`.
-// Returns "" for a DELETE, for a request to a subresource, and for a rule that does not
-// synchronize.
-std::string OriginOf(const std::string& request, const TriggerRule& rule);
 
 // Returns whether `after` contains the update from `from` to `to`: each field that the update
 // changes has its new value in `after`. Other fields do not matter.

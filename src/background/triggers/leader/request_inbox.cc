@@ -427,12 +427,8 @@ void RequestInbox::Handle(const std::string& key) {
       if (result.retry) queue_.Prefer(key);
     });
   }
-  AcceptedRequest next = batch->accepted.front();
-  for (const AcceptedRequest& later : batch->accepted) {
-    if (later.rule == next.rule && later.uid == next.uid && later.request_uid != next.request_uid)
-      next.later_uids.insert(later.request_uid);
-  }
-  handler_(next, [this, key, batch] {
+  // The request is copied, because the handler may remove it from the batch at once.
+  handler_(AcceptedRequest(batch->accepted.front()), [this, key, batch] {
     batch->accepted.pop_front();
     Handle(key);
   });

@@ -39,8 +39,6 @@ struct AcceptedRequest {
   bool is_update = false;
   // The `uid` of the AdmissionRequest.
   std::string request_uid = {};
-  // The `uid` of each later request that the journal has for this rule and trigger.
-  std::set<std::string> later_uids = {};
 };
 
 class RequestInbox {

@@ -162,10 +162,6 @@ class TriggerController {
   void OnGenerated(const Owner& owner, Cause cause, const Downstream* former);
   void OnMoved(const Owner& from, const Owner& to, const std::string& uid);
   void OnRequest(const AcceptedRequest& request, std::function<void()> done);
-  // Returns true if the request must be skipped, because the last leader has dealt with it but
-  // stopped before removing it from the journal. Running it again could undo a later request, and
-  // so give a RoleBinding back to an earlier user.
-  bool WasHandledByLastLeader(const AcceptedRequest& request);
   void OnRequestedWork(const RequestedWork& work, std::function<void()> done);
   void NoteProgress();
   // Setting --predict-kyverno=false must not itself delete objects. So each rule first goes through
@@ -195,6 +191,7 @@ class TriggerController {
   // The key is the rule's ID.
   std::map<std::string, std::shared_ptr<RuleState>> rules_;
   // The rule ID and the `uid` of each request that the last leader has left as unfinished work.
+  // The webhook's record of such a request may still be in the journal, and must not run too.
   std::set<std::pair<std::string, std::string>> inherited_requests_;
   const std::uint64_t began_;
   const std::int64_t began_seconds_ = NowSeconds();

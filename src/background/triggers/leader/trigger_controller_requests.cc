@@ -2,7 +2,6 @@
 // the webhook has recorded, the last leader's unfinished work, and Kyverno's pending
 // UpdateRequests.
 
-#include <algorithm>
 #include <cstddef>
 #include <functional>
 #include <string>
@@ -27,8 +26,8 @@ void TriggerController::OnKeptLoaded(const std::vector<KeptTrigger>& all) {
   for (const KeptTrigger& kept : all) {
     const auto state = rules_.find(kept.rule);
     if (state == rules_.end() || state->second->policy_uid != kept.policy_uid) {
-      NoteDiscarded(env_, kept.rule, kept.trigger, kept.uid);
-      kept_->Remove(kept.Key());
+      queue_->LeaveToSuccessor({kept.rule, kept.uid}, kept.trigger, kept.request,
+                               [this, key = kept.Key()] { kept_->Remove(key); });
       continue;
     }
     TriggerQueue::Item item{.rule = state->second,
@@ -55,27 +54,13 @@ void TriggerController::OnKeptLoaded(const std::vector<KeptTrigger>& all) {
                            std::bind_front(&TriggerController::OnRequestedWork, this));
 }
 
-bool TriggerController::WasHandledByLastLeader(const AcceptedRequest& request) {
-  if (inherited_requests_.erase({request.rule, request.request_uid}) != 0) return true;
-  // Only rules that depend on the latest request may skip one. For any other rule, each request has
-  // an effect of its own, and so must run at least once.
-  const TriggerRule& rule = *rules_.at(request.rule)->rule;
-  if (request.later_uids.empty() || !DependsOnRequest(rule) || rule.MatchesEvents()) return false;
-  // The last leader took the requests in order. So it has handled this one if it has stored this or
-  // a later one, or has left a later one as unfinished work.
-  const std::string stored = UidOfRequest(states_.Of({request.rule, request.uid}).request);
-  return stored == request.request_uid ||
-         std::ranges::any_of(request.later_uids, [&](const std::string& uid) {
-           return uid == stored || inherited_requests_.contains({request.rule, uid});
-         });
-}
-
 void TriggerController::OnRequest(const AcceptedRequest& request, std::function<void()> done) {
   const auto found = rules_.find(request.rule);
-  if (found == rules_.end()) NoteDiscarded(env_, request.rule, request.trigger, request.uid);
-  if (found == rules_.end() || (request.is_own && found->second->rule->skips_own_requests))
-    return done();
-  if (WasHandledByLastLeader(request)) return done();
+  if (found == rules_.end())
+    return queue_->LeaveToSuccessor({request.rule, request.uid}, request.trigger,
+                                    request.is_own ? "" : request.request, std::move(done));
+  if (request.is_own && found->second->rule->skips_own_requests) return done();
+  if (inherited_requests_.erase({request.rule, request.request_uid}) != 0) return done();
   const bool is_evidence = request.is_update && found->second->rule->TakesUpdatesAsEvidence();
   queue_->Add(request.uid, request.trigger,
               {.rule = found->second,

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "background/kyverno_metrics.h"
+#include "background/triggers/journal/stored_request.h"
 #include "background/triggers/run/rule_run.h"
 #include "background/triggers/run/trigger_presence.h"
 
@@ -76,12 +77,29 @@ class TaskRunner {
     return read_;
   }
 
-  base::Result<RuleOutcome> RunRequest(const RuleTask& task, const ObjectRef& ref) const {
+  // Returns true if the rule has already run for a later request than the task's. That happens if a
+  // replica records a request late, or if the last leader could not remove it from the journal.
+  // Running it could give a RoleBinding back to an earlier user.
+  base::Result<bool> IsOvertaken(const RuleTask& task, const ObjectRef& ref) {
+    const std::string& stored = task.state.request;
+    if (!DependsOnRequest(*task.rule) || !IsEarlierWrite(task.request, stored)) return false;
+    // An unchecked review can name a version that the trigger has never had, and must not keep all
+    // real requests from running.
+    PC_ASSIGN(const doc::Value trigger, ReadTrigger(ref));
+    return VersionBefore(stored) < CreationOf(trigger).version;
+  }
+
+  base::Result<RuleOutcome> RunRequest(const RuleTask& task, const ObjectRef& ref) {
     PC_ASSIGN(const Presence presence,
               PresenceOf(writer_.client, task.request, ref, job_.uid, task.queued_at));
     RuleOutcome out;
     if (presence == Presence::kReplaced) {
       out.why_discarded = "its object is gone, and its name or namespace is in use again";
+      return out;
+    }
+    PC_ASSIGN(const bool is_overtaken, IsOvertaken(task, ref));
+    if (is_overtaken) {
+      out.why_discarded = "the rule has already run for a later request";
       return out;
     }
     out = RunRule(writer_, view_, task, ref, job_.uid, {});

@@ -6,7 +6,7 @@
 #include <tuple>
 #include <utility>
 
-#include "background/triggers/journal/recorded_request.h"
+#include "background/triggers/journal/stored_request.h"
 #include "background/triggers/leader/outcome_reports.h"
 #include "background/triggers/run/rule_run.h"
 #include "controllers/job_shares.h"
@@ -191,11 +191,14 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
     const bool went_with_its_kind =
         now - work.unserved_since_milliseconds.value_or(now) > kLongestUnservedMilliseconds &&
         item.request.empty() && parts_.states.Of({active.id, uid}).objects.empty();
+    if (active.rule == nullptr && (item.failures.since || !item.request.empty())) {
+      LeaveToSuccessor({active.id, uid}, work.trigger, item.request,
+                       [this, left = item]() mutable { Release(left); });
+      continue;
+    }
     if (active.rule == nullptr || went_with_its_kind ||
         (active.is_sweep_done && item.causes == kExisting)) {
-      if (active.rule == nullptr && (item.failures.since || !item.request.empty()))
-        NoteDiscarded(env_, active.id, work.trigger, uid);
-      else if (went_with_its_kind)
+      if (went_with_its_kind)
         NoteDiscarded(env_, active.id, work.trigger, uid, "its kind is not served");
       Release(item);
       continue;
@@ -383,12 +386,12 @@ void TriggerQueue::OnSuccess(const TriggerJob& run, std::size_t number, Item& it
   // rule without `synchronize` keeps them.
   std::erase_if(work.failed, [&](Item& older) {
     if (older.rule != item.rule || older.request.empty() || older.order > item.order ||
-        (rule.generates && !rule.synchronizes))
+        (rule.generates && !rule.synchronizes) || IsEarlierWrite(item.request, older.request))
       return false;
     Release(older);
     return true;
   });
-  const std::string origin = OriginOf(item.request, rule);
+  const std::string origin = StoredRequestOf(item.request, rule);
   if (origin.empty() || run.uid.empty()) return Release(item);
   // Run the rule again, because the trigger may have changed since the request. That run also
   // repeats a refused write. Repeating the request itself would bring back what a later request
@@ -425,7 +428,7 @@ bool TriggerQueue::OnUnfinished(const TriggerJob& run, std::size_t number, Item&
   const bool may_have_written =
       outcome.has_written || !outcome.maybe_created.empty() || !outcome.maybe_updated.empty();
   if (may_have_written && !run.uid.empty() && DependsOnRequest(rule)) {
-    const std::string origin = OriginOf(task.request, rule);
+    const std::string origin = StoredRequestOf(task.request, rule);
     if (!origin.empty()) parts_.store.SetRequest({rule.id, run.uid}, origin, [] {});
   }
   if ((outcome.retry_causes & kUnfinished) != 0) NoteUnfinished(run.uid, run.trigger, item);

@@ -42,7 +42,7 @@ namespace portcullis::background {
 std::string SubjectOf(const std::string& rule, const ObjectRef& trigger, const std::string& uid);
 // Logs that failed work or a recorded admission request will never run. `rule` is the rule's ID.
 void NoteDiscarded(Environment& env, const std::string& rule, const ObjectRef& trigger,
-                   const std::string& uid, std::string_view why = "its rule is gone");
+                   const std::string& uid, std::string_view why);
 
 class TriggerQueue {
  public:
@@ -150,6 +150,11 @@ class TriggerQueue {
   void RetryFailed(const std::string& uid);
   // Retries the failed work of the rule with this ID, and drops the work of all removed rules.
   void OnRuleChanged(const std::string& id);
+  // Ends the unfinished work of a removed rule. If that is a later `request` than the rule has
+  // stored, it is added to the stored one, which a rule that takes the objects over inherits.
+  // `done` runs once the work can be removed from the journal.
+  void LeaveToSuccessor(const Owner& owner, const ObjectRef& trigger, const std::string& request,
+                        std::function<void()> done);
   // If the watch shows that the trigger is gone, drops the work that would find nothing to do.
   void ForgetDeleted(const std::string& uid);
   // The watch has reported the deletion of the trigger. Its failed work is tried again now.

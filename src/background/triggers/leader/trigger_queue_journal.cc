@@ -1,10 +1,12 @@
 // The part of TriggerQueue that *keeps* unfinished work: it stores the work in Secrets (the
 // *journal*) if the next leader could not find it by itself.
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
 
+#include "background/triggers/journal/stored_request.h"
 #include "background/triggers/leader/trigger_queue.h"
 
 namespace portcullis::background {
@@ -72,6 +74,14 @@ void TriggerQueue::KeepRequests(const std::string& uid, Work& work) {
       item.request.clear();
     }
   }
+}
+
+void TriggerQueue::LeaveToSuccessor(const Owner& owner, const ObjectRef& trigger,
+                                    const std::string& request, std::function<void()> done) {
+  NoteDiscarded(env_, owner.rule, trigger, owner.trigger_uid, "its rule is gone");
+  const std::string stored = WithUnfinishedRequest(parts_.states.Of(owner).request, request);
+  if (stored.empty()) return done();
+  parts_.store.SetRequest(owner, stored, std::move(done));
 }
 
 void TriggerQueue::Release(Item& item) {

@@ -5,10 +5,12 @@
 #include "background/triggers/run/rule_evaluation.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "background/excluded_users.h"
 #include "background/name_patterns.h"
+#include "background/triggers/journal/stored_request.h"
 #include "background/triggers/model/inherited_request.h"
 #include "background/triggers/run/recorded_update.h"
 #include "engine/review.h"
@@ -155,10 +157,24 @@ std::set<std::string> RuleEvaluation::ProducedKeys() {
   return out;
 }
 
+base::Result<match::AdmissionRequest> RuleEvaluation::ChooseRequest(const std::string& text,
+                                                                    const Value& object) {
+  PC_ASSIGN(const Value parsed, json::Parse(text, arena_));
+  const auto has_passed = [this](const policy::ResultRow& row) {
+    return rule_.Owns(row.rule) && row.outcome == Outcome::kPass;
+  };
+  for (const Value& unfinished : UnfinishedRequestsOf(parsed) | std::views::reverse) {
+    PC_ASSIGN(match::AdmissionRequest request, engine::ReadRequest(unfinished));
+    if (request.object.is_null()) request.object = object;
+    PC_TRY(RunEngine(request, {.rule = rule_.name}));
+    if (std::ranges::any_of(answer_.rows, has_passed)) return engine::ReadRequest(unfinished);
+  }
+  return engine::ReadRequest(parsed);
+}
+
 base::Result<std::set<std::string>> RuleEvaluation::WantedObjectsOf(const Predecessor& predecessor,
                                                                     const Value& object) {
-  PC_ASSIGN(const Value parsed, json::Parse(predecessor.request, arena_));
-  PC_ASSIGN(request_, engine::ReadRequest(parsed));
+  PC_ASSIGN(request_, ChooseRequest(predecessor.request, object));
   if (request_.object.is_null()) request_.object = object;
   out_.matched = false;
   PC_TRY(EvaluateEarlierRequest());
@@ -229,8 +245,7 @@ base::Result<bool> RuleEvaluation::Evaluate(const ObjectRef& trigger, const Valu
   if (const std::string& recorded = task_.request.empty() ? task_.state.request : task_.request;
       !recorded.empty()) {
     only_adopts_ = only_adopts_ || (task_.request.empty() && task_.is_request_inherited);
-    PC_ASSIGN(const Value parsed, json::Parse(recorded, arena_));
-    PC_ASSIGN(request_, engine::ReadRequest(parsed));
+    PC_ASSIGN(request_, ChooseRequest(recorded, object));
     out_.is_update = !task_.request.empty() && IsUpdateOfObject(request_);
     if (task_.request.empty() && !request_.object.is_null()) {
       match::AdmissionRequest current = request_;

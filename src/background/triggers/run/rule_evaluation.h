@@ -142,9 +142,12 @@ class RuleEvaluation {
   // is one whose objects this rule generates too, and the fallback is UndisputedPredecessor.
   //
   // Only a retry can use the chosen request, so a choice is noted in `out_` and makes the run
-  // wait. If two first choices have conflicting
-  // requests, the error is kDuplicate.
+  // wait. If two first choices have conflicting requests, the error is kDuplicate.
   base::Result<void> ChoosePredecessor(const doc::Value& object);
+  // Parses a recorded or stored request. If it has unfinished requests, the result is the last of
+  // those that the rule matches. `object` is the trigger as it is now.
+  base::Result<match::AdmissionRequest> ChooseRequest(const std::string& text,
+                                                      const doc::Value& object);
   // Evaluates the rule with the predecessor's request. Returns the ObjectRef::Key of each generated
   // object that the predecessor has given up.
   base::Result<std::set<std::string>> WantedObjectsOf(const Predecessor& predecessor,
