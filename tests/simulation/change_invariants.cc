@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -82,7 +81,6 @@ class ChangeJudge {
     std::uint64_t created = 0;
     std::uint64_t labelled = 0;  // when it got its present policy and trigger
     std::int64_t labelled_version = 0;
-    std::optional<Write> rebinding;  // the last write that has changed the bound user
   };
 
   static bool IsShared(const Value& object) {
@@ -142,20 +140,8 @@ class ChangeJudge {
     const std::string part = RuleOf(write.after);
     const bool is_later_writer =
         std::ranges::count(writers, user) != 0 && user >= BoundUser(write.before);
-    if ((part == "owner" && user != writers.front()) ||
-        (part == "editor" && !is_later_writer && !UndoesDiscardedRequest(write)))
+    if ((part == "owner" && user != writers.front()) || (part == "editor" && !is_later_writer))
       verdict.Break(13, write.Key() + " binds the wrong user");
-    if (user != BoundUser(write.before)) objects_.at(UidOf(write.after)).rebinding = write;
-  }
-
-  // A leader has run a request, and has lost its term before it could note that. The next leader
-  // finds the rule removed, so it discards the request like any that has not run in time.
-  bool UndoesDiscardedRequest(const Write& write) {
-    const std::optional<Write>& last = objects_.at(UidOf(write.after)).rebinding;
-    return verdict.Excuse("an unfinished request is discarded with its rule",
-                          last && BoundUser(last->before) == BoundUser(write.after) &&
-                              deleted_policies_.contains(PolicyOf(last->after)) &&
-                              excuses_.MayBeUnrecorded(last->time, write.time));
   }
 
   void CheckDeletion(const Write& write) {
