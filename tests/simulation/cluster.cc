@@ -553,7 +553,8 @@ void Cluster::Answer(const std::shared_ptr<Call>& call, const Response& response
 
 void Cluster::SendEvents(const std::shared_ptr<Call>& call) {
   if (std::exchange(call->has_events_due, true)) return;
-  const std::uint64_t stall = call->collection ? 0 : std::max(stalled_until_, now()) - now();
+  const std::string plural = call->collection ? call->collection->resource->plural : "";
+  const std::uint64_t stall = std::max(stalled_until_[plural], now()) - now();
   scheduler_.After(stall + 1 + scheduler_.dice().Below(8 + faults_.lag), [this, call] {
     call->has_events_due = false;
     if (call->has_ended || replicas_[static_cast<std::size_t>(call->request.replica)].is_cut_off)

@@ -141,7 +141,11 @@ class Cluster {
     throttled_until_[std::string(plural)] = now() + milliseconds;
   }
   // For that long, the watches of generated objects show nothing.
-  void StallGeneratedWatches(std::uint64_t milliseconds) { stalled_until_ = now() + milliseconds; }
+  void StallGeneratedWatches(std::uint64_t milliseconds) { StallWatches("", milliseconds); }
+  // For that long, the watches of all objects of the resource show nothing.
+  void StallWatches(std::string_view plural, std::uint64_t milliseconds) {
+    stalled_until_[std::string(plural)] = now() + milliseconds;
+  }
   void Disturb(const Faults& faults);
   void Heal();
   void ExpireHistory();
@@ -222,7 +226,7 @@ class Cluster {
   int leader_ = 0;
   Faults faults_;
   std::map<std::string, std::uint64_t> throttled_until_;  // by plural
-  std::uint64_t stalled_until_ = 0;
+  std::map<std::string, std::uint64_t> stalled_until_;    // by plural, or "" for generated objects
   std::function<bool(const match::AdmissionRequest&)> refuses_;
   std::function<void(const match::AdmissionRequest&, bool is_answered)> see_;
   std::function<std::uint64_t(const doc::Value&)> delay_of_;

@@ -1,5 +1,6 @@
 // Situations in which workloads share a claim and a password, and the one in their labels goes.
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -256,6 +257,49 @@ void DataThatAnotherPolicyTakesStaysForItsFormerWorkload() {
   Expect(TriggerUidOf(c.server().Find(kSharedClaim)) == UidOf(c.server().Find(tool)));
   c.Remove(tool, 3 * kResyncPeriod);
   Expect(before.size() == 2 && c.Uids() == before);
+}
+
+// An edit makes the first workload's run restore the labels, just after the second has taken the
+// password. Returns whether the seed has led to that order.
+bool APasswordWithRestoredLabelsKeepsItsHeir(std::uint64_t seed) {
+  SharedData c({.is_cel = seed % 2 == 0}, seed);
+  const std::string first = c.Add(kUntilListed);
+  const std::string first_uid = UidOf(c.server().Find(first));
+  const Names before = c.Uids();
+  c.Pause(true);
+  c.RunFor(3 * kPromptMilliseconds);
+  c.Add();
+  c.Patch(kSharedPassword, R"({"metadata":{"annotations":{"a":"b"}}})");
+  c.RunFor(kPromptMilliseconds);
+  c.StallGeneratedWatches(kResyncPeriod);
+  c.DelayWrites([&first_uid](const Value& object) {
+    return TriggerUidOf(object) == first_uid ? kPromptMilliseconds : 0;
+  });
+  c.Pause(false);
+  c.RunFor(5 * kPromptMilliseconds);
+  const bool is_restored = std::ranges::any_of(c.server().log(), [&](const Write& write) {
+    return write.Key() == kSharedPassword && !write.before.is_null() &&
+           TriggerUidOf(write.before) != first_uid && TriggerUidOf(write.after) == first_uid;
+  });
+  c.Remove(first, 3 * kResyncPeriod);
+  Expect(before.size() == 2 && c.Uids() == before);
+  return is_restored;
+}
+
+// Only the Deployment's recorded request shows that it wants the StatefulSet's data.
+void DataStaysForAnotherPolicyWhoseWatchIsLate() {
+  for (const bool is_cel : {false, true}) {
+    SharedData c(
+        {.is_cel = is_cel, .reads_requester = true, .workloads = Workloads::kBothInTwoPolicies});
+    const std::string owner = c.Add(kUntilListed, /*is_second_kind=*/true);
+    const Names before = c.Uids();
+    c.StallWatches("deployments", kGracePeriod);
+    const std::string heir = c.Add();
+    c.Remove(owner, 3 * kResyncPeriod);
+    Expect(before.size() == 2 && c.Uids() == before);
+    c.Remove(heir, 3 * kResyncPeriod);
+    Expect(c.Uids().empty());
+  }
 }
 
 // The claim's deletion is waiting for a slow job when its policy is deleted.
@@ -539,6 +583,11 @@ void RunShareExamples() {
   APasswordThatWasWrittenDuringASplitSurvivesAnUpdate();
   APasswordThatIsTakenDuringASplitKeepsItsHeir();
   DataThatAnotherPolicyTakesStaysForItsFormerWorkload();
+  bool has_restored_labels = false;
+  for (std::uint64_t seed = 1; seed <= 10; ++seed)
+    has_restored_labels |= APasswordWithRestoredLabelsKeepsItsHeir(seed);
+  Expect(has_restored_labels);
+  DataStaysForAnotherPolicyWhoseWatchIsLate();
   AWaitingDeletionDelaysNoRemovalOfItsRule();
   APasswordThatMovesDuringAListKeepsItsHeir();
   AClaimKeepsItsHeirUntilItHasMoved();

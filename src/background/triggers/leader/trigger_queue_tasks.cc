@@ -98,8 +98,11 @@ ObjectFacts TriggerQueue::FactsFor(const std::string& uid, const Item& item,
   const ActiveRule& active = *item.rule;
   ObjectFacts out = parts_.generated.FactsOf({active.id, uid}, object);
   out.is_awaited = parts_.generated.IsContestedBy(object.ref, [&](const Owner& other) {
-    return other.trigger_uid != uid && HasScopeOf(other.rule, active.id) &&
-           parts_.triggers.Find(other.trigger_uid) != nullptr &&
+    // A recorded request can run before the watch has shown its trigger.
+    const bool exists =
+        parts_.triggers.Find(other.trigger_uid) != nullptr ||
+        (Has(other.trigger_uid, other.rule) && !work_.at(other.trigger_uid).is_deleted);
+    return other.trigger_uid != uid && HasScopeOf(other.rule, active.id) && exists &&
            env_.view->catalog->FindRule(other.rule) != nullptr;
   });
   if (out.heir && parts_.triggers.Find(out.heir->uid, &out.heir->trigger) == nullptr)

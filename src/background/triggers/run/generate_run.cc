@@ -335,6 +335,7 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
       if (LacksMarks(task_.state.marks.held_updates.contains(object.uid))) return AwaitJournal(ref);
       out_.held_updates.erase(object.uid);
     }
+    if (decision.action != Action::kOverwrite) NoteTakeover(object, live);
     PC_ASSIGN(live, RestoreLabels(situation, decision, ref, live, wanted));
   }
   if (decision.action == Action::kOverwrite && rule_.synchronizes &&
@@ -348,14 +349,7 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
     if (*deleted) return Store(ref, wanted, source, /*has_existed=*/true);
     wanted = doc::WithEntry(arena_, wanted, "roleRef", MapAt(live, "roleRef"));
   }
-  // The former trigger may still want the object. That is noted before the write, whose response
-  // may be lost.
-  if (const Owner former = OwnerOf(live);
-      !former.rule.empty() && former != owner_ &&
-      IsAnyOf(decision.action, Action::kRelabel, Action::kOverwrite)) {
-    out_.taken.emplace_back(object, former);
-    if (rule_.is_random) out_.retry_causes |= kHasTaken;
-  }
+  if (IsAnyOf(decision.action, Action::kRelabel, Action::kOverwrite)) NoteTakeover(object, live);
   Synchronized result{false, live};
   switch (decision.action) {
     case Action::kRelabel: {
@@ -420,6 +414,13 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
   out_.objects.push_back(std::move(object));
   if (result.has_differed) Written(live);
   return {};
+}
+
+void GenerateRun::NoteTakeover(const Downstream& object, const Value& live) {
+  const Owner former = OwnerOf(live);
+  if (former.rule.empty() || former == owner_) return;
+  out_.taken.emplace_back(object, former);
+  if (rule_.is_random) out_.retry_causes |= kHasTaken;
 }
 
 base::Result<Synchronized> GenerateRun::Overwrite(const ObjectRef& ref, Value live,

@@ -97,6 +97,9 @@ class GenerateRun final : public RuleEvaluation {
   // Decides about a wanted object that exists, and carries out the decision.
   base::Result<void> SettleWanted(const Situation& situation, const ObjectRef& ref, Value live,
                                   Value wanted, const Value& source);
+  // Notes that the trigger in the labels of `live` may still want the object. Call it before a
+  // write that changes those labels, because the response may be lost.
+  void NoteTakeover(const Downstream& object, const Value& live);
   base::Result<Synchronized> Overwrite(const ObjectRef& ref, Value live, const Value& wanted,
                                        const SyncOptions& options);
   // Puts back the rule's labels after somebody has changed them, unless the object is about to be
