@@ -32,6 +32,7 @@ void Causes::See(const Write& write) {
       }
     }
   }
+  if (write.Key() == kSourceKey) rotated_ = write.time;
   if (write.Key() == kSourceKey && write.after.is_null())
     endings_.push_back({kSource, write.time, "clone", {}});
   if (!write.resource->plural.ends_with("policies")) return;

@@ -23,6 +23,8 @@ class Causes {
 
   // Takes a user's write, which the model has already.
   void See(const Write& write);
+  // Returns when a user last wrote the source of the clones.
+  std::uint64_t rotated() const { return rotated_; }
   void SeePause(const Write& write);
 
   // Each returns the name of a cause, or nothing if there is none. `trigger` is the Deployment that
@@ -79,6 +81,7 @@ class Causes {
 
   const Model& model_;
   const Excuses& excuses_;
+  std::uint64_t rotated_ = 0;
   std::vector<Ending> endings_;
   std::vector<Span> pauses_;
   std::vector<std::pair<std::string, std::uint64_t>> switches_;  // of a rule's `synchronize`

@@ -400,7 +400,10 @@ class Judge : private Model {
     const std::string_view cause = IsWanted(rule, trigger)
                                        ? causes_.OfHeldUpdate(rule, trigger, object, life)
                                        : causes_.OfHeldDeletion(rule, object, life);
-    if (!cause.empty() || !Excuse("marks are lost", MayHaveLostMarks(rule)))
+    if (cause.empty() && Excuse("marks are lost", MayHaveLostMarks(rule))) return;
+    const bool is_stale_clone = cause.empty() && rule == "clone" && IsWanted(rule, trigger) &&
+                                IsSlowCloneOfOldSource(object, life, causes_.rotated(), excuses_);
+    if (!verdict.Recognise(KnownOutcome::kSlowCloneOfOldSource, is_stale_clone))
       NeedCause(key, "held", cause);
   }
 

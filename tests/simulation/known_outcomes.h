@@ -25,6 +25,7 @@ enum class KnownOutcome : std::uint8_t {
   kLeftoverForTenant,
   kBindingOfFailingSuccessor,
   kBindingOfFailingHeir,
+  kSlowCloneOfOldSource,
   kCount
 };
 
@@ -40,7 +41,8 @@ inline constexpr std::array<std::string_view, static_cast<std::size_t>(KnownOutc
                           "refused-replacement",
                           "leftover-for-tenant",
                           "binding-of-failing-successor",
-                          "binding-of-failing-heir"};
+                          "binding-of-failing-heir",
+                          "slow-clone-of-old-source"};
 
 // A known outcome that becomes common is a new fault.
 inline bool IsTooFrequent(std::uint64_t seeds_with_outcome, std::uint64_t all_seeds) {

@@ -47,6 +47,15 @@ inline bool HasLookalikeAnnotation(const Model& model, int number, const Life& l
          excuses.HasCrashSince(life.began) && excuses.MayMiss(life.edited, life.edited);
 }
 
+// `rotated` is when the clone's source was last written. Returns whether the leader has created the
+// clone from the source's previous version, in a slow admission, and has then lost its term.
+inline bool IsSlowCloneOfOldSource(const Value& clone, const Life& life, std::uint64_t rotated,
+                                   const Excuses& excuses) {
+  return MayPassForCopy(clone) && rotated <= life.began &&
+         excuses.MayCreateOnOldState(rotated, life.began) &&
+         excuses.MayBeUnrecorded(life.began, UINT64_MAX);
+}
+
 }  // namespace portcullis::simulation
 
 #endif  // PORTCULLIS_TESTS_SIMULATION_RARE_OUTCOMES_H_
