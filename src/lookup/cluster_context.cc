@@ -64,7 +64,7 @@ Lookup ClusterContext::GetResource(const ResourceName& resource, std::string_vie
                                    std::string_view name, base::Arena& arena) const {
   if (const auto allowed = CheckAllowed({resource, ns, name}, session_.allowed()); !allowed.ok()) {
     return files_.HasAll(resource) ? files_.GetResource(resource, ns, name, arena)
-                                   : Lookup::Failed(allowed.error().message);
+                                   : Lookup::Refused(allowed.error().message);
   }
   if (name.empty()) return Lookup::Failed("resource name may not be empty");
   const base::Result<std::string> target = ResourceTarget({resource, ns, name}, session_.tenant());
@@ -78,7 +78,7 @@ Lookup ClusterContext::ListResources(const ResourceName& resource, std::string_v
                                      const Value& labels, base::Arena& arena) const {
   if (const auto allowed = CheckAllowed({resource, ns, {}}, session_.allowed()); !allowed.ok()) {
     return files_.HasAll(resource) ? files_.ListResources(resource, ns, labels, arena)
-                                   : Lookup::Failed(allowed.error().message);
+                                   : Lookup::Refused(allowed.error().message);
   }
   const base::Result<std::string> target = ResourceTarget({resource, ns, {}}, session_.tenant());
   if (!target.ok()) return Lookup::Failed(target.error().message);

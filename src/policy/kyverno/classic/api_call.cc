@@ -134,6 +134,7 @@ ApiCall::Response ApiCall::Get(std::string_view path, Context& context) const {
   const provider::KyvernoContext* world = context.request().providers.kyverno;
   const Lookup found = world == nullptr ? Lookup::Unknown() : world->ApiPath(path, arena);
   if (found.found()) return {found.object, {}, true};
+  context.NoteLookup(found);
   if (found.state == Lookup::State::kUnknown) context.NobodyKnows();
   const std::string_view cause = found.state == Lookup::State::kError || !found.error.empty()
                                      ? std::string_view(found.error)
@@ -165,6 +166,7 @@ ApiCall::Response ApiCall::Call(std::string_view url, const Value& service,
   const provider::KyvernoContext* world = context.request().providers.kyverno;
   const Lookup answer = world == nullptr ? Lookup::Unknown() : world->Http(call, arena);
   if (!answer.found()) {
+    context.NoteLookup(answer);
     return {{},
             arena.Join({"failed to execute HTTP request for APICall ", entry_, ": ",
                         answer.error.empty() ? kNoAnswer : std::string_view(answer.error)}),

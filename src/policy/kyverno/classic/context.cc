@@ -212,6 +212,7 @@ Answer Context::Load(std::size_t number) {
     asked.error = "lookups are forbidden here";
   }
   if (members_[number].state == Member::State::kWaiting) {
+    const std::size_t refused_before = refused_reads_;
     // Entries of one name are loaded in their order, and what ails one ails those behind it.
     const std::string_view earlier = LoadEarlier(number);
     // Until the value is there, asking for it again means an earlier entry of the name.
@@ -243,9 +244,12 @@ Answer Context::Load(std::size_t number) {
     member.state = answer.ok() ? Member::State::kReady : Member::State::kFailed;
     member.value = answer.value;
     member.error = answer.error;
+    member.is_refused =
+        std::exchange(refused_reads_, refused_before) != refused_before && !answer.ok();
     if (answer.ok()) CheckSize(member);
   }
   const Member& member = members_[number];
+  if (member.is_refused) ++refused_reads_;
   if (member.state == Member::State::kFailed) return {Answer::State::kError, {}, member.error};
   return FoundMember(member.value);
 }

@@ -108,6 +108,7 @@ class VariableEntry final : public ContextEntry {
     if (!value.ok()) return Unfilled(value_.written, value.error, arena);
     Value out = has_value_ ? value.value : otherwise.value;
     if (query_.is_set()) {
+      const std::size_t refused_before = context.refused_reads();
       const QueryAnswer answer = query_.Run(context, has_value_ ? &value.value : nullptr, arena);
       if (answer.no_text) {
         return FailedEntry(arena.Join({answer.error, " ", name(), " ", query_.text(), ": <nil>"}));
@@ -116,7 +117,7 @@ class VariableEntry final : public ContextEntry {
       if (answer.ok()) {
         // Without a value the default stands in for null, too.
         if (has_value_ || !answer.value.is_null()) out = answer.value;
-      } else if (otherwise.value.is_null()) {
+      } else if (otherwise.value.is_null() || context.refused_reads() != refused_before) {
         // Kyverno means to show the value, and shows that there is none.
         constexpr std::string_view kQuery = "JMESPath query failed: ";
         std::string_view error = answer.error;
@@ -191,6 +192,7 @@ class ConfigMapEntry final : public ContextEntry {
         world == nullptr ? Lookup::Unknown()
                          : world->GetResource({"", "v1", "configmaps", ""}, ns, config_map, arena);
     if (!found.found()) {
+      context.NoteLookup(found);
       const std::string_view missing = arena.Join({"configmaps \"", config_map, "\" not found"});
       return fail(arena.Join({"failed to get configmap ", ns, "/", config_map, " : ",
                               ProblemOf(found, missing, arena)}));
@@ -321,6 +323,7 @@ class ImageDataEntry final : public ContextEntry {
     if (found.state == Lookup::State::kUnknown && world != nullptr)
       found = world->ImageData(image, arena);
     if (!found.found()) {
+      context.NoteLookup(found);
       return FailedEntry(arena.Join({"failed to fetch image descriptor: ", image,
                                      ", error: ", ProblemOf(found, "no such image", arena)}));
     }
@@ -372,6 +375,7 @@ class GlobalReferenceEntry final : public ContextEntry {
     const Lookup found =
         world == nullptr ? Lookup::Unknown() : world->GlobalReference(global, projection, arena);
     if (!found.found()) {
+      context.NoteLookup(found);
       const std::string_view missing = arena.Join({"failed to fetch entry key=", global});
       return FailedEntry(arena.Join({"failed to marshal APICall data for context entry ", name(),
                                      ": ", ProblemOf(found, missing, arena)}));

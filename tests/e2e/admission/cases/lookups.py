@@ -124,6 +124,34 @@ def test_default_hides_no_refused_call(site):
         check(str(call), answer.allowed if text is None else text in " ".join(answer.message.split()), answer)
 
 
+def test_default_of_a_variable_hides_no_refused_call(site):
+    site.replica("--look-up=secrets")
+    entries = [
+        ({"apiCall": {"urlPath": "/api/v1/namespaces/default/secrets/missing"}}, None),
+        ({"apiCall": {"urlPath": "/api/v1/services"}}, "does not allow it"),
+        ({"apiCall": {"service": {"url": f"https://127.0.0.1:{site.port}/readyz"}}}, "--allow-http"),
+        ({"configMap": {"name": "freeze", "namespace": "default"}}, "does not allow it"),
+    ]
+    variables = [
+        {"name": "part", "variable": {"jmesPath": "found.data"}},
+        {"name": "got", "variable": {"jmesPath": "part.state", "default": 0}},
+    ]
+    site.enact(
+        *(
+            classic(
+                f"p{i}",
+                deny("{{ got }}", "NotEquals", 0),
+                match=SECRETS | {"names": [f"s{i}"]},
+                context=[{"name": "found"} | entry, *variables],
+            )
+            for i, (entry, _) in enumerate(entries)
+        )
+    )
+    for i, (entry, text) in enumerate(entries):
+        answer = site.create(thing("Secret", f"s{i}", "default"))
+        check(str(entry), answer.allowed if text is None else text in " ".join(answer.message.split()), answer)
+
+
 def test_own_limits_choose_no_default(site):
     replica = site.replica("--look-up=configmaps", memory="64MiB")  # 6 MiB for these lookups
     site.namespace("large")
