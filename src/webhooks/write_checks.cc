@@ -13,6 +13,7 @@
 #include "doc/edit.h"
 #include "engine/policy_set.h"
 #include "engine/spec_cost.h"
+#include "model/exception.h"
 #include "policy/common/field_errors.h"
 #include "policy/common/kinds.h"
 #include "policy/common/status.h"
@@ -199,7 +200,10 @@ bool NeedsNoWriteCheck(const match::AdmissionRequest& request) {
       if (name != "metadata" && name != "status" && !unchanged({name})) return false;
     }
   }
-  return unchanged({"metadata", "annotations"}) ||
+  // The TTL label says how long a self-service exception lasts.
+  const bool keeps_ttl =
+      request.kind.kind != "PolicyException" || unchanged({"metadata", "labels", model::kTtlLabel});
+  return (keeps_ttl && unchanged({"metadata", "annotations"})) ||
          doc::LookupKeys(request.old_object, {"metadata", "deletionTimestamp"}) != nullptr;
 }
 

@@ -30,7 +30,7 @@ enum class WriteEndpoint : std::uint8_t {
 };
 
 // Returns true for a request that cannot introduce a new mistake: a deletion, a status update, or
-// an update of labels or finalizers.
+// an update of finalizers or of labels other than an exception's TTL.
 bool NeedsNoWriteCheck(const match::AdmissionRequest& request);
 
 // Returns the errors for which WriteEndpoint::kDetailed would deny a Kyverno policy or exception,

@@ -159,6 +159,12 @@ def tenants():
             text in warnings if text else "does not apply" not in warnings,
             warnings,
         )
+    by_label = exception("by-label", "b", "maps")
+    by_label["metadata"]["labels"] = {"cleanup.kyverno.io/ttl": "1h"}
+    site.put(by_label)
+    answer = site.patch(by_label, {"metadata": {"labels": {"cleanup.kyverno.io/ttl": "9d"}}})
+    check("and to a longer TTL", "the policy demands" in " ".join(answer.warnings), answer.warnings)
+    site.remove(by_label)
     site.expect("nor one that asks the authorizer", bad["c"], "says no")
     check("no webhook has changed", site.registered() == before, site.registered())
     answer = site.create(exception("late", "c", "maps", 1, matchConditions=allowed))
