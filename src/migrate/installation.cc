@@ -98,6 +98,13 @@ std::optional<MinorAndPatch> ParseMinorAndPatch(std::string_view text, std::stri
   return out;
 }
 
+// Portcullis also accepts Kyverno's spelling of a flag, such as --exceptionNamespace.
+std::string PlainFlagName(std::string_view flag) {
+  std::string out = go::ToLower(flag);
+  std::erase(out, '-');
+  return out;
+}
+
 }  // namespace
 
 Program::Program(const Value& pod_spec) {
@@ -131,7 +138,7 @@ std::vector<std::pair<std::string, std::string>> Program::Flags() const {
 std::vector<std::string> Program::FlagValues(std::string_view name) const {
   std::vector<std::string> out;
   for (auto& [flag, value] : Flags()) {
-    if (flag == name) out.push_back(std::move(value));
+    if (PlainFlagName(flag) == PlainFlagName(name)) out.push_back(std::move(value));
   }
   return out;
 }

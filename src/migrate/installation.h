@@ -37,7 +37,7 @@ class Program {
   bool is_kyverno() const { return HasVariable("KYVERNO_NAMESPACE"); }
   // Returns the name and value of each flag. A flag without a value has the value "true".
   std::vector<std::pair<std::string, std::string>> Flags() const;
-  // Returns every value that a repeated flag is given.
+  // Returns every value that a repeated flag is given. Case and hyphens in its name do not count.
   std::vector<std::string> FlagValues(std::string_view name) const;
   // Returns the last value of a flag, or `otherwise` if the flag is missing.
   std::string Flag(std::string_view name, std::string_view otherwise = {}) const;

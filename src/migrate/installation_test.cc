@@ -23,6 +23,15 @@ TEST(EngineProgram, FlagsWinOverVariablesAndDefaults) {
   EXPECT_FALSE(program.Switch("disabled", true, "FLAG_SET"));
 }
 
+TEST(EngineProgram, AFlagIsFoundInKyvernosSpellingToo) {
+  base::Arena arena;
+  const Program program(yaml::Parse(R"({containers: [{name: portcullis,
+      args: [--exception-namespace=a, --exceptionNamespace=b]}]})",
+                                    arena)
+                            .value());
+  EXPECT_EQ(program.FlagValues("exception-namespace"), (std::vector<std::string>{"a", "b"}));
+}
+
 TEST(KyvernoVersion, ComesFromTheTagOrElseTheLabel) {
   struct Case {
     const char* image;
