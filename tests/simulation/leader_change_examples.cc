@@ -112,13 +112,40 @@ void AnOrderlyStopRepeatsNoMutation(Example& e) {
   }
 }
 
+// The leader stops before its rule for the requester has begun to follow the triggers.
+void ABriefLeaderRepeatsNoMutation(Example& e) {
+  e.BeginAsGiven({.owner = true, .restart = true});
+  Cluster& c = e.cluster();
+  for (int round = 0; round != 10; ++round) {
+    e.Do(kDelete, 2);
+    c.Pause(true);
+    c.RunFor(kUntilListed);
+    const std::size_t first = c.server().log().size();
+    const auto mutations = [&] {
+      return std::ranges::count_if(c.server().log() | std::views::drop(first),
+                                   [](const Write& write) {
+                                     return IsByControllers(write) && write.Key() == TriggerKey(2);
+                                   });
+    };
+    e.DoAtOnce({{kCreate, 2, "data", 0}});
+    c.StopReplicas();
+    c.Pause(false);
+    c.StartReplicas();
+    for (const std::uint64_t end = c.now() + kUntilListed; mutations() == 0 && c.now() < end;)
+      c.RunFor(1);
+    e.Restart();
+    Expect(mutations() == 1);
+  }
+}
+
 }  // namespace
 
 void RunLeaderChangeExamples() {
   for (const auto run :
        {AHoldOutlastsACrashJustAfterAHandover, AnEditedPasswordOutlastsATakeoverAndALostJournal,
         TheSwitchHoldsEveryDeletionThatIsDue, ANewTriggerLeavesWhatWasAppliedWithoutALeader,
-        APolicyThatReturnsAfterTheSwitchHoldsNothing, AnOrderlyStopRepeatsNoMutation}) {
+        APolicyThatReturnsAfterTheSwitchHoldsNothing, AnOrderlyStopRepeatsNoMutation,
+        ABriefLeaderRepeatsNoMutation}) {
     Example example;
     run(example);
   }

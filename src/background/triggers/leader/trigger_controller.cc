@@ -404,13 +404,12 @@ void TriggerController::NoteProgress() {
                 std::min(mark->version, item.event.version - 1)};
     }
   });
-  std::set<std::string> marked;
+  std::set<std::string> watched;
   for (const auto& [path, mark] : marks) {
-    if (!mark) continue;
-    checkpoint_.handled[path] = *mark;
-    marked.insert(path);
+    if (mark) checkpoint_.handled[path] = *mark;
+    if (checkpoint_.handled.contains(path) && triggers_.Progress(path)) watched.insert(path);
   }
-  NoteRecentTriggers(marked);
+  NoteRecentTriggers(std::move(watched));
   for (const auto& [id, state] : rules_) {
     if (state->digest == 0 || state->swept.size() != state->resources.size() ||
         sweeping.contains(state.get()))

@@ -169,8 +169,8 @@ class TriggerController {
   // phase for each rule that has processed its triggers and saved all its holds in the journal.
   void NoteEndOfPrediction();
   // Lists recently handled triggers in the checkpoint, so that the next leader does not repeat
-  // them. `paths` are the resources whose progress has just been noted there.
-  void NoteRecentTriggers(const std::set<std::string>& paths);
+  // them. `paths` are the watched resources for which the checkpoint has a position.
+  void NoteRecentTriggers(std::set<std::string> paths);
   Checkpoint StorableCheckpoint() const;
   void Save();
   void Publish();

@@ -200,13 +200,17 @@ void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std
   });
 }
 
-void TriggerController::NoteRecentTriggers(const std::set<std::string>& paths) {
+void TriggerController::NoteRecentTriggers(std::set<std::string> paths) {
   // The limit is for all resources together. Triggers beyond it may run twice.
   constexpr std::size_t kMaxRecent = 1000;
   std::set<std::string> needed;
   for (const auto& [id, state] : rules_) {
-    if (!state->rule->synchronizes && state->rule->follows_watch())
-      needed.insert(state->followed.begin(), state->followed.end());
+    // Only rules without `synchronize` use the list, so no other rule need have begun.
+    if (state->rule->synchronizes) continue;
+    if (state->rule->follows_watch()) needed.insert(state->followed.begin(), state->followed.end());
+    for (const auto& [path, resource] : state->resources) {
+      if (!state->followed.contains(path)) paths.erase(path);
+    }
   }
   std::map<std::string, unsigned> unfinished;  // causes, by ObjectRef::Key
   queue_->ForEach([&](const ObjectRef& ref, const TriggerQueue::Item& item) {
