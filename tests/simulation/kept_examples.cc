@@ -213,6 +213,19 @@ void ALabelThatReturnsReplacesATokenOnlyIfTheRuleMatchesUpdates(bool rotates) {
   Expect(!c.Find(kAccessKey).is_null() && c.Listed().empty());
 }
 
+// The binding's deletion is held, so it is still there when the plan returns.
+void ACloneComesBackBesideAHeldBinding() {
+  using enum TenantAction;
+  const std::string clone = "secrets/team-0/pull-basic";
+  TenantCluster c({{/*kyverno_compat=*/true}, /*is_cel=*/true});
+  c.Do(kRemovePlan);
+  c.Delete(clone);
+  c.RunFor(kUntilListed);
+  Expect(HeldNames(c).contains("access-basic") && c.Find(clone).is_null());
+  c.Do(kSetPlan);
+  Expect(!c.Find(clone).is_null() && c.HasFirstData());
+}
+
 void ABindingFollowsOutsideItsMetadata(const TenantHistory& setup) {
   TenantCluster c(setup);
   const Value before = c.Find(kAccessKey);
@@ -322,6 +335,7 @@ void RunKeptExamples() {
     Expect(Simulate(TenantHistory::Draw(seed), seed, QuietLog()).problem.empty());
   AKeptClaimStaysListedIfItsPolicyReturnsForAMoment();
   AKeptClaimDoesNotStopAConversion();
+  ACloneComesBackBesideAHeldBinding();
   ARetriedCreationKeepsAPasswordThatItHasTaken();
   FailingTriggersDoNotFightOverASharedObject();
   ARenamedPasswordIsListedUntilItsNameReturns();

@@ -135,14 +135,18 @@ struct TriggerState {
     const auto found = std::ranges::find(objects, uid, &Downstream::uid);
     return found == objects.end() ? nullptr : &*found;
   }
-  // Returns true if this leader holds the object's deletion, or an earlier leader may have.
-  bool MayHoldDeletionOf(const Downstream& object) const {
+  // Returns true if this leader holds the object's deletion.
+  bool HoldsDeletionOf(const Downstream& object) const {
     const auto hold = holds.find(object.ref.Key());
+    return hold != holds.end() && hold->second.object.uid == object.uid &&
+           hold->second.decision.action == Action::kHoldDeletion;
+  }
+  // Returns true if this leader does, or an earlier leader may have.
+  bool MayHoldDeletionOf(const Downstream& object) const {
     const bool has_outlived_trigger =
         !object.is_paired() && marks.unknown_to_kyverno.contains(object.uid);
     return (marks.is_behind && (!object.is_confirmed || has_outlived_trigger)) ||
-           (hold != holds.end() && hold->second.object.uid == object.uid &&
-            hold->second.decision.action == Action::kHoldDeletion);
+           HoldsDeletionOf(object);
   }
   bool has_journal_entries() const {
     return !request.empty() || !offered_request.empty() || marks != SyncMarks();

@@ -45,7 +45,7 @@ bool GenerateRun::CallsForNewValues() const {
 
 // If only irreplaceable objects, such as passwords, are left, the others were deleted while the
 // rule did not apply, and may be created again. Clones may be left too, because they also outlive
-// their policy.
+// their policy, and so may objects whose deletion is held.
 bool GenerateRun::MayAdd(const Downstream& missing) const {
   // A recreated policy treats its old Secrets as irreplaceable, even if it only uses the time.
   const bool has_returned = Has(kIntroduced);
@@ -53,7 +53,7 @@ bool GenerateRun::MayAdd(const Downstream& missing) const {
     return IsIrreplaceableNow(one, rule_.is_random || has_returned);
   };
   const auto has_stayed = [&](const Downstream& one) {
-    return is_irreplaceable(one) || task_.FactsOf(one).is_clone;
+    return is_irreplaceable(one) || task_.FactsOf(one).is_clone || task_.state.HoldsDeletionOf(one);
   };
   const bool has_kept = std::ranges::any_of(downstreams(), is_irreplaceable);
   if (has_kept && std::ranges::all_of(downstreams(), has_stayed))
