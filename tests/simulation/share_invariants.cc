@@ -174,7 +174,10 @@ class ShareJudge {
     const Leadership leader{deletion.request.replica, elected_milliseconds_};
     const std::uint64_t shown = excuses_.WhenShown(leader, *owner.deletion);
     const auto is_late = [&](const Write* write) {
-      return excuses_.IsWatchLate(leader, *write, std::min(shown, deletion.time));
+      // The deleting job has taken its facts when it began.
+      constexpr std::uint64_t kLongestJob = 1000;
+      const std::uint64_t decided = std::max(write->time, deletion.time - kLongestJob);
+      return excuses_.IsWatchLate(leader, *write, std::min(shown, decided));
     };
     const auto& left = parts_.at(UidOf(deletion.before)).left_milliseconds;
     const auto when_left = left.find(UidOf(heir.creation->after));
