@@ -121,7 +121,8 @@ bool Causes::MayBeUnseen(const Ending& ending) const {
 bool Causes::MayBeKeptForOtherRule(const Value& object, const Life& life) const {
   const auto edit = last_edits_.find(PolicyOf(object));
   return deleted_triggers_.contains(TriggerUidOf(object)) && life.is_edited &&
-         creations_.size() > 1 && edit != last_edits_.end() && edit->second >= life.began;
+         creations_.size() > 1 && edit != last_edits_.end() &&
+         excuses_.MayCreateOnOldState(edit->second, life.began);
 }
 
 bool Causes::WasMadeWithoutSynchronize(std::string_view rule, const Value& object,
