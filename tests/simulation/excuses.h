@@ -130,14 +130,12 @@ class Excuses {
     return changed + kLongestLag + kUnderWay >= now || MayCreateOnOldState(changed, now);
   }
 
-  // Whether `write` came from a leader that had just taken over after a crash, and was restarted
-  // before it could store its first checkpoint.
-  bool IsBetweenCrashAndRestart(const Write& write, std::uint64_t now) const {
+  // Whether `write` came from a leader that had just taken over, and was restarted before it had
+  // finished its first work.
+  bool IsOfBriefLeader(const Write& write, std::uint64_t now) const {
     constexpr std::uint64_t kUntilCheckpoint = 5000;
-    constexpr std::uint64_t kUntilTakenOver = 25'000;
     const std::uint64_t time = write.time;
-    return Has({kCrash}, time - kUntilTakenOver, time) &&
-           Has({kNewLeader}, time - kUntilCheckpoint, time) &&
+    return Has({kNewLeader}, time - kUntilCheckpoint, time) &&
            Has({kRestart}, time - kUnderWay, time + kUntilCheckpoint) &&
            Has({kNewLeader}, time, now);
   }

@@ -27,13 +27,13 @@ class RandomDraws {
     const auto repeated = std::ranges::find_if(
         object.draws, [&](const Write& draw) { return excuses_.MayRepeat(draw, write.time); });
     const auto is_unrecorded = [&](const Write& draw) {
-      return excuses_.IsBetweenCrashAndRestart(draw, write.time);
+      return excuses_.IsOfBriefLeader(draw, write.time);
     };
     if (object.unused_causes != 0) {
       --object.unused_causes;
     } else if (verdict_.Excuse("random values are drawn again", repeated != object.draws.end())) {
       object.draws.erase(repeated);
-    } else if (!verdict_.Recognise(KnownOutcome::kMutationRunsThrice,
+    } else if (!verdict_.Recognise(KnownOutcome::kMutationOfBriefLeader,
                                    write.resource->plural == "deployments" &&
                                        std::ranges::any_of(object.draws, is_unrecorded))) {
       verdict_.Break(invariant, write.Key() + " has got new random values without a cause");
