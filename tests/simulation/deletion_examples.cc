@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <string>
+#include <utility>
 
 #include "example.h"
 #include "model.h"
@@ -174,6 +175,31 @@ void ASourceThatReturnsToAListOfAllNamespacesKeepsItsClone(Example& e) {
   ExpectThatAReturningSourceKeepsItsClone(e, "ServiceAccount", "serviceaccounts", policy);
 }
 
+// The source returns only until the clone is updated, and the answer to that write is lost.
+void ASourceThatReturnsBrieflyRestartsTheGracePeriod(Example& e) {
+  e.BeginAsGiven({.clone = Form::kClassic});
+  Cluster& c = e.cluster();
+  e.Do(kDelete, 1);
+  c.Delete(kSourceKey);
+  c.RunFor(kGracePeriod / 2);
+  bool is_written = false;
+  c.DelayWrites([&](const Value& object) -> std::uint64_t {
+    if (RuleOf(object) == "clone" && !std::exchange(is_written, true))
+      c.Disturb({.lost_answers = 100});
+    return 0;
+  });
+  e.DoAtOnce({{kRotate, 0, "clone", 0}});
+  for (const std::uint64_t end = c.now() + kUntilListed; !is_written && c.now() < end;) c.RunFor(1);
+  c.RunFor(20);
+  c.DelayWrites({});
+  c.Heal();
+  c.Delete(kSourceKey);
+  c.RunFor(kGracePeriod * 9 / 10);
+  Expect(is_written && Exists(e, ObjectKey("clone", 0)));
+  c.RunFor(kGracePeriod);
+  Expect(!Exists(e, ObjectKey("clone", 0)));
+}
+
 // A lookup can be wrong for a moment, so its result alone deletes nothing.
 void AChangedLookupDeletesNothingUntilTheTriggerChanges(Example& e) {
   e.BeginAsGiven({});
@@ -207,6 +233,7 @@ void RunDeletionExamples() {
         ARemovedRuleDeletesOnlyItsOwnObjectsAndRetriesARefusal,
         ASourceThatReturnsToACloneListKeepsItsClone,
         ASourceThatReturnsToAListOfAllNamespacesKeepsItsClone,
+        ASourceThatReturnsBrieflyRestartsTheGracePeriod,
         AChangedLookupDeletesNothingUntilTheTriggerChanges}) {
     Example example;
     run(example);

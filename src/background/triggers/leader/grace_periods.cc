@@ -42,7 +42,8 @@ void GracePeriods::Learn(const PolicyEntry& policy, const Owner& owner, const Ru
   for (Downstream& object : states_.Edit(owner).objects) {
     const auto due = outcome.obsolete.find(object.uid);
     const bool is_generated =
-        object.grace && std::ranges::count(outcome.objects, object.uid, &Downstream::uid) != 0;
+        object.grace && (std::ranges::count(outcome.objects, object.uid, &Downstream::uid) != 0 ||
+                         (outcome.unwritten && outcome.unwritten->contains(object.ref.Key())));
     if (due == outcome.obsolete.end() && (is_complete || is_generated)) object.grace.reset();
     if (due == outcome.obsolete.end() || object.grace) continue;
     object.grace = GracePeriod{due->second};
