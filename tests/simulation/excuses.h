@@ -47,10 +47,11 @@ class Excuses {
 
   // Whether a later leader may know nothing of an object that a rule made or took over at `time`.
   // It can then prove neither that the trigger has existed, nor that somebody has removed a field.
+  // A replica that is cut off can keep the job from ending, because it answers no webhook call.
   bool MayBeUnrecorded(std::uint64_t time, std::uint64_t now) const {
     constexpr std::uint64_t kUntilRecorded = 3000;
     return (Has({kFailedCall, kCrash}, time - kUnderWay, time + kUntilRecorded) ||
-            IsStuckUntilStop(time, time)) &&
+            IsStuckUntilStop(time, time) || IsCutOffAt(time)) &&
            Has({kNewLeader}, time, now);
   }
 
