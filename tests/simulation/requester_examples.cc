@@ -1,5 +1,5 @@
-// A rule binds the user who has last written a Deployment. Whatever happens to the requests on
-// their way through the journal, the binding must not go back to an earlier user.
+// A rule binds the user who has written a Deployment. Whatever happens to the requests on their way
+// through the journal, the binding must name the right user, and never go back to an earlier one.
 
 #include <cstddef>
 #include <cstdint>
@@ -167,9 +167,28 @@ void AnUnfinishedRequestCountsOnlyIfTheNewRuleMatchesIt(bool is_cel) {
   Expect(PolicyOf(c.server().Find(kBindingOfAnn)) == "new" && EditorsSince(c, 0) == Names{"ann"});
 }
 
+void ABindingOfAFailingRunFollowsARenamedPolicy() {
+  TeamCluster c(1);
+  TeamCluster::Policy policy{.name = "old", .parts = {"password", "owner"}, .is_cel = true};
+  c.Apply(policy);
+  c.Refuse([](const match::AdmissionRequest& request) { return request.kind.kind == "Secret"; });
+  c.Deploy("ann");
+  const std::string binding = "rolebindings/team-0/owner-ann";
+  Expect(PolicyOf(c.server().Find(binding)) == "old");
+  c.Delete(policy.Key());
+  c.RunFor(1000);
+  c.Refuse({});
+  policy.name = "new";
+  c.Apply(policy);
+  c.RunFor(kResyncPeriod);
+  Expect(PolicyOf(c.server().Find(binding)) == "new" &&
+         BoundUser(c.server().Find(binding)) == "ann");
+}
+
 }  // namespace
 
 void RunRequesterExamples() {
+  ABindingOfAFailingRunFollowsARenamedPolicy();
   AnInventedVersionDoesNotStopLaterRequests();
   for (std::uint64_t seed = 1; seed <= 8; ++seed) ACrashDoesNotBringBackAnEarlierUser(seed);
   for (const Action fault : {kHeal, kRestart}) {

@@ -483,24 +483,6 @@ void ABrokenWatchDelaysTheEndOfAccessByAtMostAMinute() {
   Expect(!has_binding());
 }
 
-void ABindingOfAFailingRunFollowsARenamedPolicy() {
-  TeamCluster c(1);
-  TeamCluster::Policy policy{.name = "old", .parts = {"password", "owner"}, .is_cel = true};
-  c.Apply(policy);
-  c.Refuse([](const match::AdmissionRequest& request) { return request.kind.kind == "Secret"; });
-  c.Deploy("ann");
-  const std::string binding = "rolebindings/team-0/owner-ann";
-  Expect(PolicyOf(c.server().Find(binding)) == "old");
-  c.Delete(policy.Key());
-  c.RunFor(kPromptMilliseconds);
-  c.Refuse({});
-  policy.name = "new";
-  c.Apply(policy);
-  c.RunFor(kResyncPeriod);
-  Expect(PolicyOf(c.server().Find(binding)) == "new" &&
-         BoundUser(c.server().Find(binding)) == "ann");
-}
-
 void ObjectsThatNoWatchHasShownAreForgottenWithTheirTrigger() {
   SharedData c({});
   c.Play({.action = ShareAction::kCreate, .data = "blue"});
@@ -599,7 +581,6 @@ void RunShareExamples() {
   AnHeirSurvivesABriefRefusal();
   ABindingWaitsForALateWatch();
   ABrokenWatchDelaysTheEndOfAccessByAtMostAMinute();
-  ABindingOfAFailingRunFollowsARenamedPolicy();
   ObjectsThatNoWatchHasShownAreForgottenWithTheirTrigger();
   AClaimGoesWithItsTriggerAfterASlowCreationWithoutAnAnswer();
   ARejectedRequestDelaysNoDeletion();
