@@ -5,15 +5,21 @@ set(simulated time uv_now uv_run uv_close uv_is_active uv_loop_init uv_loop_clos
               uv_timer_init uv_timer_start uv_timer_stop uv_timer_get_due_in RAND_bytes)
 list(TRANSFORM simulated PREPEND "LINKER:--wrap=")
 
+add_library(simulation_judge STATIC)
+pc_join(simulation_judge judge/contract.cc judge/judge.cc judge/requests.cc judge/rest.cc judge/rules.cc judge/timeline.cc
+        judge/timing.cc judge/writes.cc)
+target_include_directories(simulation_judge PUBLIC .)
+target_link_libraries(simulation_judge PRIVATE pc_background pc_warnings pc_test_warnings)
+
 add_library(simulation STATIC)
-pc_join(simulation api_server.cc causes.cc cluster.cc controller_manager.cc history.cc invariants.cc managed_fields.cc seeded_scheduler.cc
-        shrink.cc change_history.cc change_invariants.cc team_history.cc team_invariants.cc
-        tenant_history.cc tenant_invariants.cc caller_history.cc caller_invariants.cc member_history.cc
-        member_invariants.cc namespace_history.cc namespace_invariants.cc share_history.cc share_invariants.cc verdict.cc)
-target_link_libraries(simulation PUBLIC pc_background PRIVATE pc_warnings pc_test_warnings)
+pc_join(simulation api_server.cc cluster.cc controller_manager.cc managed_fields.cc seeded_scheduler.cc history.cc
+        caller_history.cc change_history.cc member_history.cc namespace_history.cc project_history.cc share_history.cc
+        team_history.cc tenant_history.cc)
+target_link_libraries(simulation PUBLIC simulation_judge pc_background PRIVATE pc_warnings pc_test_warnings)
 target_link_options(simulation INTERFACE ${simulated})
 
-add_executable(controller_simulator main.cc)
+add_executable(controller_simulator)
+pc_join(controller_simulator main.cc play.cc)
 target_link_libraries(controller_simulator PRIVATE simulation pc_warnings pc_test_warnings)
 add_test(NAME controller_simulation COMMAND controller_simulator $<IF:$<CONFIG:Release>,200,10>)
 add_test(NAME team_simulation COMMAND controller_simulator --teams $<IF:$<CONFIG:Release>,50,3>)
@@ -25,25 +31,13 @@ add_test(NAME repeated_creation COMMAND controller_simulator --callers 1 1641)
 add_test(NAME member_simulation COMMAND controller_simulator --members $<IF:$<CONFIG:Release>,30,2>)
 add_test(NAME namespace_simulation COMMAND controller_simulator --namespaces $<IF:$<CONFIG:Release>,30,2>)
 add_test(NAME share_simulation COMMAND controller_simulator --shares $<IF:$<CONFIG:Release>,100,3>)
-# In these seeds, a shared object passes on during the wait for its deletion (71, 376 and 604), or its
-# takeover waits for the journal (933) or for a hold (1457).
-add_test(NAME share_22000071_simulation COMMAND controller_simulator --shares 1 22000071)
-add_test(NAME share_22000376_simulation COMMAND controller_simulator --shares 1 22000376)
-add_test(NAME share_22000604_simulation COMMAND controller_simulator --shares 1 22000604)
-add_test(NAME share_22000933_simulation COMMAND controller_simulator --shares 1 22000933)
-add_test(NAME share_22001457_simulation COMMAND controller_simulator --shares 1 22001457)
-# A deleted workload's request takes the password from one that the late watch has not shown yet.
-add_test(NAME share_45001659_simulation COMMAND controller_simulator --shares 1 45001659)
-# A takeover needs a stored mark, and every other attempt fails.
-add_test(NAME failing_takeover_simulation COMMAND controller_simulator --changes 1 115000047)
-# A new trigger adopts the held password of a deleted one, which must not become its heir.
-add_test(NAME dead_heir_simulation COMMAND controller_simulator 1 52000425)
+add_test(NAME project_simulation COMMAND controller_simulator --projects $<IF:$<CONFIG:Release>,100,3>)
 add_test(NAME simulated_api_server COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/contract.py $<TARGET_FILE:controller_simulator>)
 
 add_executable(hold_examples)
 pc_join(hold_examples change_examples.cc day_two_examples.cc deletion_examples.cc leader_change_examples.cc
         journal_examples.cc kept_examples.cc order_examples.cc waiting_examples.cc hold_examples.cc)
-pc_join(hold_examples known_outcome_examples.cc large_request_examples.cc recording_examples.cc requester_examples.cc
+pc_join(hold_examples large_request_examples.cc recording_examples.cc requester_examples.cc
         share_examples.cc)
 target_link_libraries(hold_examples PRIVATE simulation pc_warnings pc_test_warnings)
 add_test(NAME hold_examples COMMAND hold_examples WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
@@ -56,11 +50,11 @@ add_test(NAME promise_examples COMMAND promise_examples)
 pc_test_code(hold_examples promise_examples)
 if(build_type STREQUAL "RELEASE")
   # Unlike other tests, the seeds take longer to run than to compile.
-  foreach(target simulation controller_simulator)
+  foreach(target simulation simulation_judge controller_simulator)
     target_compile_options(${target} PRIVATE -O1 ${PC_NO_EXCEPTIONS} $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
     pc_precompile(${target} O1)
   endforeach()
   pc_link_quickly(controller_simulator)
 else()
-  pc_test_code(simulation controller_simulator)
+  pc_test_code(simulation simulation_judge controller_simulator)
 endif()

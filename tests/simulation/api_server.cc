@@ -242,7 +242,8 @@ Response ApiServer::Handle(const Request& request) {
     return {201, Parse(R"({"status":{"resourceRules":[{"verbs":["*"],"apiGroups":["","apps"],
                                      "resources":["configmaps","secrets","deployments",
                                                   "persistentvolumeclaims"]},
-        {"verbs":["*"],"apiGroups":["rbac.authorization.k8s.io"],"resources":["rolebindings"]}]}})")};
+        {"verbs":["*"],"apiGroups":["rbac.authorization.k8s.io"],"resources":["rolebindings"]},
+        {"verbs":["*"],"apiGroups":["example.com"],"resources":["databases"]}]}})")};
   if (request.target == "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews")
     return {201, Parse(R"({"status":{"allowed":true}})")};
   if (request.target == "/apis/authentication.k8s.io/v1/selfsubjectreviews")

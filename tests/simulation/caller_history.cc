@@ -10,6 +10,7 @@
 #include "doc/edit.h"
 #include "engine/review.h"
 #include "json/json.h"
+#include "judge/rules.h"
 #include "model.h"
 
 namespace portcullis::simulation {
@@ -36,20 +37,21 @@ std::string CallerManifest(unsigned object, std::string_view prefix = {}) {
 
 std::string NotingPolicy(const CallerHistory& history) {
   const std::string_view failure = history.fails_closed ? "Fail" : "Ignore";
-  if (history.is_cel)
-    return Fill(R"x({"apiVersion":"policies.kyverno.io/v1","kind":"GeneratingPolicy",
-        "metadata":{"name":"notes","annotations":{"portcullis/failure-policy":"%1"}},"spec":{
-        "matchConstraints":{"resourceRules":[{"apiGroups":["","apps"],"apiVersions":["*"],
-          "resources":["namespaces","deployments"],"operations":["CREATE","UPDATE","DELETE"]}]},
-        "generate":[{"expression":"generator.Apply('notes', [dyn({'apiVersion': dyn('v1'), 'kind': dyn('ConfigMap'), 'metadata': dyn({'name': 'by-' + request.userInfo.username})})])"}]}})x",
-                {failure});
-  return Fill(R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy","metadata":{"name":"notes"},
+  const std::string classic =
+      Fill(R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy","metadata":{"name":"notes"},
       "spec":{"background":false,"failurePolicy":"%1","rules":[{"name":"note",
       "match":{"any":[{"resources":{"kinds":["Namespace","Deployment"],
         "operations":["CREATE","UPDATE","DELETE"]}}]},
       "generate":{"apiVersion":"v1","kind":"ConfigMap","namespace":"notes",
         "name":"by-{{request.userInfo.username}}","data":{"data":{"a":"b"}}}}]}})",
-              {failure});
+           {failure});
+  if (!history.is_cel) return classic;
+  return Fill(R"x({"apiVersion":"policies.kyverno.io/v1","kind":"GeneratingPolicy",
+        "metadata":{"name":"notes","annotations":{"portcullis/failure-policy":"%1",%2}},"spec":{
+        "matchConstraints":{"resourceRules":[{"apiGroups":["","apps"],"apiVersions":["*"],
+          "resources":["namespaces","deployments"],"operations":["CREATE","UPDATE","DELETE"]}]},
+        "generate":[{"expression":"generator.Apply('notes', [dyn({'apiVersion': dyn('v1'), 'kind': dyn('ConfigMap'), 'metadata': dyn({'name': 'by-' + request.userInfo.username})})])"}]}})x",
+              {failure, ModelAnnotation(classic)});
 }
 
 // A null `value` removes the field.

@@ -50,19 +50,6 @@ struct CallerHistory {
   static CallerHistory Draw(std::uint64_t seed);
 };
 
-// A review that the stranger has posted.
-struct FalseReview {
-  doc::Value request;
-  // How many writes the API server had stored when it was posted.
-  std::size_t writes_before = 0;
-  // The object that the stranger was creating at that moment, or null.
-  doc::Value own_object = {};
-  // The webhook had already answered the real review of that creation.
-  bool follows_real_review = false;
-  // The API server has forbidden a replica to read a Deployment meanwhile.
-  bool met_forbidden_read = false;
-};
-
 class CallerActor {
  public:
   // Starts the replicas, and creates the policy and some objects. `cluster` is borrowed.

@@ -5,6 +5,7 @@
 #include <cstddef>
 
 #include "base/join.h"
+#include "judge/rules.h"
 #include "model.h"
 
 namespace portcullis::simulation {
@@ -32,8 +33,7 @@ PartText TextOfPart(std::string_view part, std::string_view revision) {
     return {"v1", "Secret", R"x("stringData":{"v":"{{random('[a-z]{16}')}}"})x",
             "'stringData': dyn({'v': random('[a-z]{16}')})"};
   return {"rbac.authorization.k8s.io/v1", "RoleBinding",
-          Fill(R"("roleRef":{"kind":"Role","name":"r"},"subjects":[{"kind":"User","name":"%1"}])",
-               {part == "access" ? "team" : "{{request.userInfo.username}}"}),
+          BindingFor(part == "access" ? "team" : "{{request.userInfo.username}}"),
           Fill("'roleRef': dyn({'kind': 'Role', 'name': 'r'}), "
                "'subjects': dyn([{'kind': dyn('User'), 'name': dyn(%1)}])",
                {part == "access" ? "'team'" : "request.userInfo.username"})};
@@ -78,6 +78,11 @@ void PrepareTeams(Cluster& cluster) {
   ServeBindingsAndClaims(cluster.server());
   for (const char* ns : {"team-0", "team-1"})
     cluster.Create(Fill(R"({"kind":"Namespace","metadata":{"name":"%1"}})", {ns}));
+}
+
+std::string BindingFor(std::string_view user) {
+  return Fill(R"("roleRef":{"kind":"Role","name":"r"},"subjects":[{"kind":"User","name":"%1"}])",
+              {user});
 }
 
 std::string_view BoundUser(const doc::Value& binding) {
@@ -133,12 +138,14 @@ std::string ChangeActor::Policy::Json() const {
         "spec":{"background":false,"rules":[%4]}})",
                 {ns.empty() ? "ClusterPolicy" : "Policy", name,
                  ns.empty() ? "" : Fill(R"(,"namespace":"%1")", {ns}), rules});
+  Policy classic = *this;
+  classic.is_cel = false;
   const std::string_view matched =
       operations.empty() ? OperationsOfPart(parts.front()) : operations;
   constexpr std::string_view kSelector =
       R"(,"objectSelector":{"matchExpressions":[{"key":"absent","operator":"DoesNotExist"}]})";
   return Fill(R"({"apiVersion":"policies.kyverno.io/v1","kind":"GeneratingPolicy",
-      "metadata":{"name":"%1"},"spec":{
+      "metadata":{"name":"%1","annotations":{%7}},"spec":{
       "evaluation":{"synchronize":{"enabled":true},"generateExisting":{"enabled":%2}},
       "matchConstraints":{"resourceRules":[{"apiGroups":["apps"],"apiVersions":["v1"],
         "resources":["deployments"],"operations":%3}]%6},
@@ -146,7 +153,7 @@ std::string ChangeActor::Policy::Json() const {
       "generate":[%5]}})",
               {name, generates_existing ? "true" : "false",
                matched.empty() ? R"(["CREATE","UPDATE"])" : matched, excluded, rules,
-               has_selector ? kSelector : ""});
+               has_selector ? kSelector : "", ModelAnnotation(classic.Json())});
 }
 
 ChangeActor::ChangeActor(Cluster& cluster, const ChangeHistory& history) : cluster_(cluster) {
@@ -177,10 +184,6 @@ const ChangeActor::Policy& ChangeActor::PolicyFor(std::string_view part) const {
     if (std::ranges::count(policy.parts, part) != 0) return policy;
   }
   Abort(Fill("no policy generates %1", {part}));
-}
-
-ChangeActor::Period ChangeActor::LastChangeOf(std::string_view part) const {
-  return changes_.contains(part) ? changes_.at(part) : Period();
 }
 
 std::vector<std::string> ChangeActor::AppsOf(int team) const {
@@ -268,7 +271,6 @@ void ChangeActor::AwaitTakeover() {
 
 void ChangeActor::Play(const ChangeStep& step) {
   const Plan plan = PlanFor(step);
-  const std::uint64_t began = cluster_.now();
   const auto add = [&] {
     for (const Policy& policy : plan.added) Apply(policy);
   };
@@ -286,9 +288,6 @@ void ChangeActor::Play(const ChangeStep& step) {
   cluster_.RunFor(step.wait);
   removes_first ? add() : remove();
   if (!plan.added.empty()) AwaitTakeover();
-  for (const Policy& policy : plan.added) {
-    for (const std::string_view part : policy.parts) changes_[part] = {began, cluster_.now()};
-  }
 }
 
 }  // namespace portcullis::simulation

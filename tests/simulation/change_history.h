@@ -34,6 +34,8 @@ inline constexpr std::string_view kRivalPolicy = "rival";
 void ServeBindingsAndClaims(ApiServer& server);
 // Creates the two namespaces, and lets the API server serve RoleBindings and claims.
 void PrepareTeams(Cluster& cluster);
+// Returns the JSON members of a RoleBinding for the user, apart from its type and metadata.
+std::string BindingFor(std::string_view user);
 // The name of the RoleBinding's first subject, or empty.
 std::string_view BoundUser(const doc::Value& binding);
 
@@ -88,18 +90,12 @@ class ChangeActor {
     std::string Key() const;
     std::string Json() const;
   };
-  // When the policy of a part was last changed, in milliseconds.
-  struct Period {
-    std::uint64_t from = 0;
-    std::uint64_t to = 0;
-  };
 
   // Starts the replicas, and creates the policies and some Deployments. `cluster` is borrowed.
   ChangeActor(Cluster& cluster, const ChangeHistory& history);
 
   void Play(const ChangeStep& step);
   const Policy& PolicyFor(std::string_view part) const;
-  Period LastChangeOf(std::string_view part) const;
   // The keys of the team's Deployments.
   std::vector<std::string> AppsOf(int team) const;
 
@@ -116,9 +112,8 @@ class ChangeActor {
   void AwaitTakeover();
 
   Cluster& cluster_;
-  std::map<std::string, Policy> policies_;      // by name
-  std::map<std::string_view, Period> changes_;  // by part
-  unsigned serial_ = 100;                       // names with the same number of digits sort by age
+  std::map<std::string, Policy> policies_;  // by name
+  unsigned serial_ = 100;                   // names with the same number of digits sort by age
 };
 
 }  // namespace portcullis::simulation

@@ -20,7 +20,7 @@ namespace {
 
 using doc::Value;
 using kube::MetadataField;
-using Kind = Disruption::Kind;
+using Kind = Trouble::Kind;
 
 constexpr const char* kSwitchesKey = "leases/portcullis/portcullis";
 constexpr const char* kLeaderKey = "leases/portcullis/portcullis-controllers";
@@ -61,9 +61,7 @@ struct Cluster::Call {
   std::optional<ApiServer::Selection> collection;
   SeededScheduler::EventId timeout;
   bool has_ended = false;  // for the caller
-  bool has_arrived = false;
   bool has_events_due = false;
-  bool polls_for_pause = false;
 
   void End() {
     if (!std::exchange(has_ended, true)) std::exchange(callbacks, {}).on_end(response);
@@ -91,15 +89,9 @@ class Cluster::Transport final : public net::HttpTransport {
       if (header.starts_with("Accept:")) call->request.accept = value;
       if (header.starts_with("Content-Type:")) call->request.content_type = value;
     }
-    // The journal reads that Lease too, before it creates a Secret.
-    call->polls_for_pause =
-        http.url.ends_with("/leases/portcullis") &&
-        cluster_.replicas_[static_cast<std::size_t>(replica_)].journal_missed_at != cluster_.now();
     call->callbacks = std::move(callbacks);
     SeededScheduler& scheduler = cluster_.scheduler_;
-    call->timeout = scheduler.After(http.idle_timeout, [&cluster = cluster_, call] {
-      if (!call->has_arrived)
-        cluster.observations_.timeouts.emplace_back(call->request.sent_at, cluster.now());
+    call->timeout = scheduler.After(http.idle_timeout, [call] {
       call->response.error = "timed out";
       call->End();
     });
@@ -107,8 +99,6 @@ class Cluster::Transport final : public net::HttpTransport {
     if (!http.new_connection && replica.silent_connections != 0 &&
         cluster_.now() < replica.silent_until) {
       --replica.silent_connections;
-      cluster_.observations_.disruptions.push_back(
-          {Kind::kSwallowedCall, cluster_.now(), cluster_.now() + http.idle_timeout});
     } else if (!replica.is_cut_off)
       scheduler.After(1 + scheduler.dice().Below(4),
                       [&cluster = cluster_, call] { cluster.Receive(call); });
@@ -185,7 +175,18 @@ void Cluster::Restore(const Value& saved, bool keeps_managed_fields, const std::
   Send({"PATCH", server_.PathOf(object), json::ToString(patch), user});
 }
 
+void Cluster::Note(Kind kind, std::uint64_t until) {
+  evidence_.troubles.push_back({kind, now(), until});
+}
+
+void Cluster::NoteEnd(Kind kind) {
+  for (Trouble& trouble : evidence_.troubles) {
+    if (trouble.kind == kind && trouble.to == kForever) trouble.to = now();
+  }
+}
+
 void Cluster::Pause(bool is_paused) {
+  is_paused ? Note(Kind::kPause) : NoteEnd(Kind::kPause);
   Patch(kSwitchesKey, R"({"metadata":{"annotations":{")" + std::string(kube::kControllersSwitch) +
                           (is_paused ? R"(":"off"}}})" : R"(":"on"}}})"));
 }
@@ -206,6 +207,8 @@ bool Cluster::HasQueuedWork() const {
 }
 
 void Cluster::StartReplicas() {
+  if (evidence_.first_start == 0) evidence_.first_start = now();
+  NoteEnd(Kind::kOutage);
   for (int number = 0; number < kReplicas; ++number) {
     Replica& replica = replicas_[static_cast<std::size_t>(number)];
     if (replica.runtime != nullptr) continue;
@@ -219,7 +222,7 @@ void Cluster::StartReplicas() {
     options.tuning.deletion_grace = std::chrono::milliseconds(kGracePeriod);
     constexpr std::size_t kLookupBytes = std::size_t{16} << 20;
     const auto catch_up = [this, &replica] {
-      LoadPolicies(replica);
+      LoadPolicies(replica, /*catches_up=*/true);
       return [] { return true; };
     };
     scheduler_.Complete([&] {
@@ -234,10 +237,9 @@ void Cluster::StartReplicas() {
 
 void Cluster::Stop(int number, bool is_graceful) {
   constexpr std::uint64_t kTerminationGrace = 10'000;
-  constexpr std::uint64_t kLongestDrain = 2000;  // after which a leader gives its Lease up
   Replica& replica = replicas_[static_cast<std::size_t>(number)];
   if (replica.runtime == nullptr) return;
-  const std::uint64_t began = now();
+  Note(Kind::kOutage);
   scheduler_.Complete([&] {
     // From now on it gets no admission requests.
     std::unique_ptr<background::Runtime> runtime = std::move(replica.runtime);
@@ -248,9 +250,6 @@ void Cluster::Stop(int number, bool is_graceful) {
     ++replica.life;
     replica.is_cut_off = true;
   });
-  const bool is_orderly = is_graceful && now() - began < kLongestDrain;
-  observations_.disruptions.push_back({is_orderly ? Kind::kRestart : Kind::kCrash, began});
-  Note(is_orderly ? Kind::kRestart : Kind::kCrash);
 }
 
 void Cluster::StopReplicas() {
@@ -266,11 +265,12 @@ void Cluster::StopPredicting() {
 
 void Cluster::CutOff(int replica) {
   replicas_[static_cast<std::size_t>(replica)].is_cut_off = true;
-  Note(Kind::kCrash);
+  Note(Kind::kBadCalls);
 }
 
 void Cluster::SilenceIdleConnections() {
   constexpr std::uint64_t kLongestIdleMilliseconds = 20'000;
+  Note(Kind::kBadCalls, now() + kLongestIdleMilliseconds);
   for (Replica& replica : replicas_) {
     replica.silent_connections = 1 + static_cast<unsigned>(scheduler_.dice().Below(3));
     replica.silent_until = now() + kLongestIdleMilliseconds;
@@ -279,21 +279,32 @@ void Cluster::SilenceIdleConnections() {
 
 void Cluster::Disturb(const Faults& faults) {
   faults_ = faults;
-  if (faults.lag != 0) observations_.has_lagged = true;
+  Note(Kind::kBadCalls);
+}
+
+void Cluster::ThrottleLists(std::string_view plural, std::uint64_t milliseconds) {
+  throttled_until_[std::string(plural)] = now() + milliseconds;
+  Note(Kind::kBadCalls, now() + milliseconds);
+}
+
+void Cluster::StallWatches(std::string_view plural, std::uint64_t milliseconds) {
+  stalled_until_[std::string(plural)] = now() + milliseconds;
+  Note(Kind::kDelay, now() + milliseconds);
 }
 
 void Cluster::Heal() {
   faults_ = {};
+  NoteEnd(Kind::kBadCalls);
   for (Replica& replica : replicas_) {
     replica.silent_connections = 0;
-    if (replica.runtime != nullptr && std::exchange(replica.is_cut_off, false)) Note(Kind::kCrash);
+    if (replica.runtime != nullptr) replica.is_cut_off = false;
   }
   for (const std::shared_ptr<Call>& watch : watches_) SendEvents(watch);
 }
 
 void Cluster::ExpireHistory() {
   server_.ExpireHistory();
-  Note(Kind::kExpiredHistory);
+  Note(Kind::kCompaction, now());
   for (const std::shared_ptr<Call>& watch : watches_) SendEvents(watch);
 }
 
@@ -340,12 +351,16 @@ const Cluster::Policies& Cluster::CurrentPolicies() {
   return out;
 }
 
-void Cluster::LoadPolicies(Replica& replica) {
+void Cluster::StallPolicies(std::uint64_t milliseconds) {
+  policies_stalled_until_ = now() + milliseconds;
+  Note(Kind::kDelay, policies_stalled_until_);
+  for (Replica& replica : replicas_)
+    scheduler_.After(milliseconds, [this, &replica] { LoadPolicies(replica); });
+}
+
+void Cluster::LoadPolicies(Replica& replica, bool catches_up) {
+  if (now() < policies_stalled_until_ && !catches_up && replica.runtime != nullptr) return;
   const background::ViewPtr view = CurrentPolicies().view;
-  if (&replica == &replicas_[static_cast<std::size_t>(leader_)]) {
-    for (const background::PolicyEntry& policy : view->catalog->policies())
-      observations_.loaded_policies.insert(policy.uid);
-  }
   if (std::exchange(replica.view, view) != view && replica.runtime != nullptr)
     replica.runtime->OnLoaded();
 }
@@ -378,7 +393,9 @@ void Cluster::OnWrite(const Write& write) {
 
 std::chrono::milliseconds Cluster::WaitForOtherWebhook(const Value& object) {
   const std::uint64_t delay = delay_of_ ? delay_of_(object) : 0;
-  if (delay != 0) scheduler_.Block([] { return false; }, delay);
+  if (delay == 0) return {};
+  Note(Kind::kBadCalls, now() + delay);
+  scheduler_.Block([] { return false; }, delay);
   return std::chrono::milliseconds(delay);
 }
 
@@ -409,7 +426,9 @@ bool Cluster::Admit(const match::AdmissionRequest& request) {
   if (see_) see_(request, /*is_answered=*/true);
   if (request.operation == match::Operation::kUpdate) WaitForOtherWebhook(request.object);
   const std::string_view user = request.user_info.StringAt("username");
-  return user != kRejectedUser && !(user == kControllersUser && refuses_ && refuses_(request));
+  const bool is_refused = user == kControllersUser && refuses_ && refuses_(request);
+  if (is_refused) Note(Kind::kDelay, now());
+  return user != kRejectedUser && !is_refused;
 }
 
 void Cluster::ReceiveReview(const match::AdmissionRequest& review) {
@@ -467,7 +486,6 @@ bool Cluster::Record(const match::AdmissionRequest& request, const Policies& pol
 
 void Cluster::Receive(const std::shared_ptr<Call>& call) {
   Dice& dice = scheduler_.dice();
-  call->has_arrived = true;
   const bool reads_trigger = call->request.method == "GET" &&
                              call->request.target.find("/deployments/") != std::string::npos;
   if (call->request.method == "GET" && call->request.target.find('?') != std::string::npos) {
@@ -475,12 +493,10 @@ void Cluster::Receive(const std::shared_ptr<Call>& call) {
     if (selection.is_collection && selection.label.empty()) call->collection = std::move(selection);
   }
   if (call->collection && now() < throttled_until_[call->collection->resource->plural]) {
-    Note(Kind::kFailedCall);
     return Answer(call, {429, server_.Parse(R"({"kind":"Status","message":"throttled"})")});
   }
   if (faults_.errors != 0 && dice.Chance(faults_.errors)) {
     constexpr std::array kStatuses = {403, 429, 500, 503};
-    Note(Kind::kFailedCall);
     const int status = kStatuses[dice.Below(kStatuses.size())];
     if (status == 403 && reads_trigger) ++observations_.forbidden_trigger_reads;
     return Answer(call, {status, server_.Parse(R"({"kind":"Status","message":"injected"})")});
@@ -493,46 +509,28 @@ void Cluster::Receive(const std::shared_ptr<Call>& call) {
     scheduler_.After(call->watch->milliseconds, [this, call] {
       if (replicas_[static_cast<std::size_t>(call->request.replica)].is_cut_off) return;
       scheduler_.Cancel(call->timeout);
-      if (call->has_events_due) observations_.cut_histories.insert(call->watch->selection.name);
       call->response.status = 200;
       call->End();
     });
   } else if (call->request.method == "GET") {
     if (reads_trigger) ++observations_.trigger_reads;
-    NoteStartOfLeader(call->request);
-    Answer(call, server_.Handle(call->request));
+    const Response response = server_.Handle(call->request);
+    if (!hold_ || call->request.target.find("/namespaces/portcullis/") != std::string::npos)
+      return Answer(call, response);
+    scheduler_.Start([this, call, response, hold = hold_] {
+      scheduler_.After(hold(), [this, call, response] { Answer(call, response); });
+    });
   } else {
     scheduler_.Start([this, call] { Answer(call, server_.Handle(call->request)); });
   }
 }
 
-void Cluster::NoteSighting(const Call& call, std::int64_t version) {
-  if (!call.collection) return;
-  observations_.sightings.push_back(
-      {call.request.replica, call.collection->resource, call.collection->name, version, now()});
-}
-
-void Cluster::NoteStartOfLeader(const Request& read) {
-  if (observations_.disruptions.empty()) return;
-  const bool reads_journal = read.target.ends_with(
-      "/portcullis-journal-" + std::to_string(background::kOriginShards.back()));
-  const bool lists_triggers = read.target.starts_with("/apis/apps/v1/deployments?") &&
-                              read.target.find("labelSelector") == std::string::npos;
-  if (!reads_journal && !(lists_triggers && is_leader_starting_)) return;
-  is_leader_starting_ = reads_journal;
-  Note(Kind::kNewLeader);
-}
-
 void Cluster::Answer(const std::shared_ptr<Call>& call, const Response& response) {
   Dice& dice = scheduler_.dice();
   const bool is_lost = faults_.lost_answers != 0 && dice.Chance(faults_.lost_answers);
-  if (is_lost) Note(Kind::kFailedCall);
   scheduler_.After(1 + dice.Below(4 + faults_.lag / 20), [this, call, response, is_lost] {
     const auto replica = static_cast<std::size_t>(call->request.replica);
-    if (call->has_ended) return;
-    if (call->request.method != "GET" && (is_lost || replicas_[replica].is_cut_off))
-      observations_.unanswered.insert(background::CreationOf(response.object).version);
-    if (replicas_[replica].is_cut_off) return Note(Kind::kCrash);
+    if (call->has_ended || replicas_[replica].is_cut_off) return;
     scheduler_.Cancel(call->timeout);
     if (is_lost) {
       call->response.error = "connection reset";
@@ -541,12 +539,6 @@ void Cluster::Answer(const std::shared_ptr<Call>& call, const Response& response
     }
     call->response.status = response.status;
     call->response.body = json::ToString(response.object);
-    if (response.ok() || response.status == 403)
-      NoteSighting(*call, background::CreationOf(response.object).version);
-    if (response.status == 404 && call->request.method == "PATCH")
-      replicas_[replica].journal_missed_at = now();
-    if (response.ok() && call->polls_for_pause)
-      observations_.pauses[replica][now()] = kube::PausesControllers(response.object);
     call->End();
   });
 }
@@ -561,7 +553,6 @@ void Cluster::SendEvents(const std::shared_ptr<Call>& call) {
       return;
     call->response.status = 200;
     call->response.body += server_.Events(*call->watch);
-    NoteSighting(*call, call->watch->version);
     // The callback may cancel the call.
     if (const auto on_data = call->callbacks.on_data) on_data(call->response);
   });

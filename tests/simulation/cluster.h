@@ -11,7 +11,6 @@
 #include <list>
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -20,12 +19,12 @@
 #include "background/runtime.h"
 #include "background/triggers/journal/backlog.h"
 #include "controller_manager.h"
+#include "judge/evidence.h"
 #include "seeded_scheduler.h"
 #include "webhooks/request_filter.h"
 
 namespace portcullis::simulation {
 
-inline constexpr std::uint64_t kGracePeriod = 10'000;
 inline constexpr std::uint64_t kResyncPeriod = 20'000;
 // Some other webhook rejects the requests of this user, after ours has recorded them.
 inline constexpr const char* kRejectedUser = "mallory";
@@ -52,44 +51,9 @@ struct Faults {
   std::uint64_t lag = 0;      // milliseconds by which watches and policies can be late
 };
 
-struct Disruption {
-  enum class Kind : std::uint8_t {
-    kFailedCall,
-    kSwallowedCall,  // by a silent connection
-    kCrash,          // a replica is killed or cut off, or cannot finish after SIGTERM
-    kRestart,        // it stops in good order
-    kExpiredHistory,
-    kNewLeader,  // after one of the others, it reads the journal or first lists the triggers
-  };
-  Kind kind = Kind::kFailedCall;
-  std::uint64_t time = 0;
-  std::uint64_t deadline = 0;  // when a swallowed call times out
-};
-
-// What a replica has learnt from one answer to a list or a watch.
-struct Sighting {
-  int replica = 0;
-  const background::ApiResource* resource = nullptr;
-  std::string name;  // of the only object that is selected, or empty
-  // The replica knows all changes up to this resourceVersion. It is 0 if a list was forbidden.
-  std::int64_t version = 0;
-  std::uint64_t time = 0;
-};
-
-// What the write log does not show. All times are in milliseconds.
+// What the write log does not show.
 struct Observations {
-  std::vector<Disruption> disruptions;
-  std::vector<Sighting> sightings;    // without those of generated objects
-  std::set<std::int64_t> unanswered;  // the resourceVersions of writes whose answer was lost
-  // From when to when a replica has waited for a call that it sent while it was cut off.
-  std::vector<std::pair<std::uint64_t, std::uint64_t>> timeouts;
-  // For each replica, when it was told that the controllers are paused, or no longer are.
-  std::array<std::map<std::uint64_t, bool>, 2> pauses;
-  std::set<std::string> loaded_policies;  // the UIDs of those that a leader has had
-  std::set<std::string>
-      cut_histories;           // names of objects whose watch has ended before its events came
-  bool has_lagged = false;     // a fault has delayed watches at some time
-  unsigned trigger_reads = 0;  // by the replicas; each run of a rule begins with one
+  unsigned trigger_reads = 0;            // by the replicas; each run of a rule begins with one
   unsigned forbidden_trigger_reads = 0;  // that a fault has answered with 403
 };
 
@@ -137,15 +101,16 @@ class Cluster {
   // The replicas' idle connections swallow the next calls, while new connections work.
   void SilenceIdleConnections();
   // For that long, the replicas' lists of all objects of the resource get the status 429.
-  void ThrottleLists(std::string_view plural, std::uint64_t milliseconds) {
-    throttled_until_[std::string(plural)] = now() + milliseconds;
-  }
+  void ThrottleLists(std::string_view plural, std::uint64_t milliseconds);
   // For that long, the watches of generated objects show nothing.
   void StallGeneratedWatches(std::uint64_t milliseconds) { StallWatches("", milliseconds); }
   // For that long, the watches of all objects of the resource show nothing.
-  void StallWatches(std::string_view plural, std::uint64_t milliseconds) {
-    stalled_until_[std::string(plural)] = now() + milliseconds;
-  }
+  void StallWatches(std::string_view plural, std::uint64_t milliseconds);
+  // For that long, a replica loads changed policies only if it asks to catch up.
+  void StallPolicies(std::uint64_t milliseconds);
+  // `hold` runs as a task between each read of a replica and its answer, apart from reads of the
+  // replicas' own state. It may send requests to server(), and returns a further delay.
+  void HoldAnswers(std::function<std::uint64_t()> hold) { hold_ = std::move(hold); }
   void Disturb(const Faults& faults);
   void Heal();
   void ExpireHistory();
@@ -176,6 +141,8 @@ class Cluster {
   bool HasQueuedWork() const;
   ApiServer& server() { return server_; }
   const Observations& observations() const { return observations_; }
+  // When the replicas first started, and which faults, stops and pauses there have been.
+  const Evidence& evidence() const { return evidence_; }
   std::uint64_t now() const { return scheduler_.now(); }
 
  private:
@@ -187,14 +154,13 @@ class Cluster {
     background::ViewPtr view;
     unsigned life = 0;  // counts its starts and stops
     bool is_cut_off = false;
-    unsigned silent_connections = 0;      // how many idle connections would swallow a call
-    std::uint64_t silent_until = 0;       // when those connections expire, in milliseconds
-    std::uint64_t journal_missed_at = 0;  // when it last found a Secret of the journal missing
+    unsigned silent_connections = 0;  // how many idle connections would swallow a call
+    std::uint64_t silent_until = 0;   // when those connections expire, in milliseconds
   };
 
   void OnWrite(const Write& write);
   const Policies& CurrentPolicies();
-  void LoadPolicies(Replica& replica);
+  void LoadPolicies(Replica& replica, bool catches_up = false);
   ApiServer::Mutated Mutate(const doc::Value& object);
   std::chrono::milliseconds WaitForOtherWebhook(const doc::Value& object);
   bool Admit(const match::AdmissionRequest& request);
@@ -205,9 +171,9 @@ class Cluster {
   void Receive(const std::shared_ptr<Call>& call);
   void Answer(const std::shared_ptr<Call>& call, const Response& response);
   void SendEvents(const std::shared_ptr<Call>& call);
-  void NoteSighting(const Call& call, std::int64_t version);
-  void NoteStartOfLeader(const Request& read);
-  void Note(Disruption::Kind kind) { observations_.disruptions.push_back({kind, now()}); }
+  void Note(Trouble::Kind kind, std::uint64_t until = kForever);
+  // Ends the troubles of this kind that have no end yet.
+  void NoteEnd(Trouble::Kind kind);
 
   const Settings settings_;
   telemetry::Log& log_;
@@ -218,7 +184,6 @@ class Cluster {
   webhooks::RequestFilter filter_;
   std::vector<std::unique_ptr<Policies>> policies_;  // each version that was loaded
   bool are_policies_stale_ = true;
-  bool is_leader_starting_ = false;
   bool is_manager_due_ = false;
   bool predicts_kyverno_ = settings_.kyverno_compat;
   std::array<Replica, kReplicas> replicas_;
@@ -230,7 +195,10 @@ class Cluster {
   std::function<bool(const match::AdmissionRequest&)> refuses_;
   std::function<void(const match::AdmissionRequest&, bool is_answered)> see_;
   std::function<std::uint64_t(const doc::Value&)> delay_of_;
+  std::function<std::uint64_t()> hold_;
+  std::uint64_t policies_stalled_until_ = 0;
   Observations observations_;
+  Evidence evidence_;
 };
 
 }  // namespace portcullis::simulation

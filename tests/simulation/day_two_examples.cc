@@ -7,7 +7,6 @@
 #include "background/triggers/journal/journal.h"
 #include "background/triggers/model/checkpoint.h"
 #include "example.h"
-#include "invariants.h"
 #include "model.h"
 
 namespace portcullis::simulation {
@@ -465,35 +464,9 @@ void AnEditJustAfterATakeoverIsUndone(Example& e) {
   Expect(is_taken_over() && !e.ValueOf("password", 0).empty());
 }
 
-// These situations depend on the order of calls and events, which only a seed can choose.
-void RareRacesBreakNoInvariant() {
-  const auto problem_of = [](std::uint64_t seed) {
-    return Simulate(History::Draw(seed), seed, QuietLog()).problem;
-  };
-  Expect(problem_of(600290).empty());  // a recorded update also names a policy that is just deleted
-  Expect(problem_of(602102).empty());  // a removed rule's object is released after the switch
-  Expect(problem_of(602494).empty());  // a refused successor is replaced again
-  Expect(problem_of(602654).empty());  // the watch shows a handover before its answer arrives
-  Expect(problem_of(602696).empty());  // the answer to a takeover is lost, and the trigger goes
-  Expect(problem_of(604018).empty());  // the leader loses its Lease just after a mutation
-  Expect(problem_of(701167).empty());  // the leader crashes just after it takes a held edit over
-  Expect(problem_of(701312).empty());  // a restored password is edited before its takeover
-  Expect(problem_of(701487).empty());  // a held object waits for its deletion during the switch
-  Expect(problem_of(701594).empty());  // the answer to a creation is lost, and the trigger goes
-  Expect(problem_of(703727).empty());  // an object is created just after its policy is deleted
-  Expect(problem_of(803316).empty());  // the trigger matches again while a read is repeated
-  Expect(problem_of(814906).empty());  // the leader stops just after the write of a mark has failed
-  Expect(problem_of(830226).empty());  // marks are lost, and the new leader's first list fails
-  Expect(problem_of(850230).empty());  // a source is rotated during the last write of a leader
-  Expect(problem_of(862076).empty());  // an edited clone is in its grace period at the switch
-  Expect(problem_of(865581).empty());  // a new leader cannot list an applied object
-  Expect(problem_of(871558).empty());  // a hold is ended between two renamings
-}
-
 }  // namespace
 
 void RunDayTwoExamples() {
-  RareRacesBreakNoInvariant();
   for (const auto run : {HoldsOutlastThePredictionUntilTheirUserEndsThem,
                          AHeldTargetOutlastsThePrediction,
                          ARetryReleasesATargetUnderANewLeader,

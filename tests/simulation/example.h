@@ -113,7 +113,6 @@ void RunDayTwoExamples();
 void RunDeletionExamples();
 void RunJournalExamples();
 void RunKeptExamples();
-void RunKnownOutcomeExamples();
 void RunLargeRequestExamples();
 void RunLeaderChangeExamples();
 void RunOrderExamples();

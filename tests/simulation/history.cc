@@ -7,6 +7,7 @@
 
 #include "background/cluster/objects.h"
 #include "json/json.h"
+#include "judge/rules.h"
 #include "kube/reflector.h"
 
 namespace portcullis::simulation {
@@ -98,11 +99,12 @@ std::string BudgetPolicy(std::string_view excluded) {
                 R"("synchronize":true,"generateExisting":true,"data":{"data":{"v":"budget"}})")}));
 }
 
-std::string CelPolicy(std::string_view name, std::string_view condition, std::string_view kind,
-                      std::string_view prefix, std::string_view content,
+// `classic` is the equivalent ClusterPolicy.
+std::string CelPolicy(std::string_view classic, std::string_view name, std::string_view condition,
+                      std::string_view kind, std::string_view prefix, std::string_view content,
                       std::string_view metadata = {}) {
   return Fill(R"x({"apiVersion":"policies.kyverno.io/v1","kind":"GeneratingPolicy",
-      "metadata":{"name":"%1"},"spec":{
+      "metadata":{"name":"%1","annotations":{%7}},"spec":{
       "evaluation":{"synchronize":{"enabled":true},"generateExisting":{"enabled":true}},
       "matchConstraints":{"resourceRules":[{"apiGroups":["apps"],"apiVersions":["v1"],
         "resources":["deployments"],"operations":["CREATE","UPDATE"]}]},
@@ -110,22 +112,26 @@ std::string CelPolicy(std::string_view name, std::string_view condition, std::st
       "generate":[{"expression":"generator.Apply('shop', [{'apiVersion': dyn('v1'), )x"
               R"x('kind': dyn('%3'), 'metadata': dyn({'name': dyn('%4-' + object.metadata.name))x"
               R"x(%6}), %5}])"}]}})x",
-              {name, condition, kind, prefix, content, metadata});
+              {name, condition, kind, prefix, content, metadata, ModelAnnotation(classic)});
 }
 
 std::string MirrorPolicy(Form form) {
-  if (form != Form::kCel)
-    return ClassicPolicy(
-        "mirror", R"(,"names":["never"])",
-        R"("generate":{"apiVersion":"v1","kind":"ConfigMap","namespace":"vault","name":"data-web-0",
-           "clone":{"namespace":"shop","name":"data-web-0"}})");
-  return R"x({"apiVersion":"policies.kyverno.io/v1","kind":"GeneratingPolicy",
-      "metadata":{"name":"mirror"},"spec":{
+  const std::string classic = Fill(
+      R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy","metadata":{"name":"mirror"},
+      "spec":{"background":false,"rules":[{"name":"r","match":{"any":[{"resources":{%1}}]},
+      "generate":{"apiVersion":"v1","kind":"ConfigMap","namespace":"vault","name":"data-web-0",
+      "clone":{"namespace":"shop","name":"data-web-0"}}}]}})",
+      {form == Form::kCel ? R"("kinds":["Job"])"
+                          : R"("kinds":["Deployment"],"namespaces":["shop"],"names":["never"])"});
+  if (form != Form::kCel) return classic;
+  return Fill(R"x({"apiVersion":"policies.kyverno.io/v1","kind":"GeneratingPolicy",
+      "metadata":{"name":"mirror","annotations":{%1}},"spec":{
       "matchConstraints":{"resourceRules":[{"apiGroups":["batch"],"apiVersions":["v1"],
         "resources":["jobs"],"operations":["CREATE"]}]},
       "variables":[{"name":"sources","expression":
         "dyn(resource.List('v1', 'configmaps', 'shop')).items.filter(o, o.metadata.name == 'data-web-0')"}],
-      "generate":[{"expression":"generator.Apply('vault', variables.sources)"}]}})x";
+      "generate":[{"expression":"generator.Apply('vault', variables.sources)"}]}})x",
+              {ModelAnnotation(classic)});
 }
 
 std::string_view OperationsOf(Form form) {
@@ -143,18 +149,6 @@ std::string Thing(std::string_view kind, std::string_view ns, std::string_view n
 }
 
 }  // namespace
-
-std::string Fill(std::string_view text, std::initializer_list<std::string_view> parts) {
-  std::string out;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] == '%') {
-      out += parts.begin()[text[++i] - '1'];
-    } else {
-      out += text[i];
-    }
-  }
-  return out;
-}
 
 void PlayFault(Cluster& cluster, Action action) {
   using enum Action;
@@ -233,7 +227,7 @@ History History::Draw(std::uint64_t seed) {
   setup.settings.cleans_up = setup.tombstone;
   setup.settings.slow_creations = SlowCreationsOf(seed);
   setup.copies_managed_fields = dice.Chance(50);
-  // Faults excuse some outcomes, so the runs without any are judged most strictly.
+  // A calm cluster must be quicker, so the runs without faults are judged most strictly.
   const auto actions = dice.Chance(40) ? static_cast<std::size_t>(Action::kCrash) : kActions.size();
   std::vector<Action> choices;
   for (std::size_t i = 0; i < actions; ++i)
@@ -269,29 +263,30 @@ History History::WithoutRaces() const {
 }
 
 std::string Actor::DataPolicy() {
-  if (setup_.data == Form::kCel)
-    return CelPolicy(
-        "data", "object.metadata.labels.selected == 'yes'", "ConfigMap", "data",
-        Fill("'data': dyn({'policy': dyn('p%1'), 'v': dyn(object.metadata.labels.v)})", {Next()}));
-  return ClassicPolicy(
+  const std::string version = Next();
+  const std::string classic = ClassicPolicy(
       "data", Fill("%1%2", {kSelected, OperationsOf(setup_.data)}),
       SynchronizedData(
           "data",
-          Fill(R"({"policy":"p%1","v":"{{request.object.metadata.labels.v}}"})", {Next()})));
+          Fill(R"({"policy":"p%1","v":"{{request.object.metadata.labels.v}}"})", {version})));
+  if (setup_.data != Form::kCel) return classic;
+  return CelPolicy(
+      classic, "data", "object.metadata.labels.selected == 'yes'", "ConfigMap", "data",
+      Fill("'data': dyn({'policy': dyn('p%1'), 'v': dyn(object.metadata.labels.v)})", {version}));
 }
 
 std::string Actor::PasswordPolicy() const {
   const std::string name = "password-" + std::to_string(renamings_);
-  if (setup_.password == Form::kCel)
-    return CelPolicy(name, "true", "Secret", "password",
-                     "'stringData': dyn({'v': random('[a-z]{16}')})",
-                     ", 'labels': dyn({'tier': 'gold'})");
-  return ClassicPolicy(name,
-                       setup_.password == Form::kOperations ? R"(,"operations":["CREATE"])" : "",
-                       Generates("Secret", Fill("password-%1", {kName}),
-                                 R"x("synchronize":true,"generateExisting":true,
+  const std::string classic =
+      ClassicPolicy(name, setup_.password == Form::kOperations ? R"(,"operations":["CREATE"])" : "",
+                    Generates("Secret", Fill("password-%1", {kName}),
+                              R"x("synchronize":true,"generateExisting":true,
                     "data":{"metadata":{"labels":{"tier":"gold"}},
                     "stringData":{"v":"{{random('[a-z]{16}')}}"}})x"));
+  if (setup_.password != Form::kCel) return classic;
+  return CelPolicy(classic, name, "true", "Secret", "password",
+                   "'stringData': dyn({'v': random('[a-z]{16}')})",
+                   ", 'labels': dyn({'tier': 'gold'})");
 }
 
 Actor::Actor(Cluster& cluster, const Setup& setup) : cluster_(cluster), setup_(setup) {

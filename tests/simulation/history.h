@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "cluster.h"
+#include "objects.h"
 
 namespace portcullis::simulation {
 
@@ -122,8 +123,6 @@ struct History {
   History WithoutRaces() const;
 };
 
-// Replaces each %1 to %9.
-std::string Fill(std::string_view text, std::initializer_list<std::string_view> parts);
 // `action` is kCrash or a later one.
 void PlayFault(Cluster& cluster, Action action);
 

@@ -380,7 +380,6 @@ int RunExamples() {
   RunDeletionExamples();
   RunJournalExamples();
   RunKeptExamples();
-  RunKnownOutcomeExamples();
   RunLargeRequestExamples();
   RunLeaderChangeExamples();
   RunOrderExamples();

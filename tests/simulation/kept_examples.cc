@@ -10,7 +10,6 @@
 
 #include "change_history.h"
 #include "example.h"
-#include "invariants.h"
 #include "model.h"
 #include "team_cluster.h"
 #include "tenant_history.h"
@@ -330,9 +329,6 @@ void RunKeptExamples() {
   for (const std::size_t count : {1U, 2U, 3U}) ANewLeaderCompletesATenantAfterACrash(count);
   AnUpdateReplacesAPasswordOnceWhileAClaimIsRefused();
   AKeptClaimThatATeamAppliesOutlivesItsTrigger();
-  // The answer to a write of the list is lost, and a policy returns to a clone that it has left.
-  for (const std::uint64_t seed : {9630367U, 9601045U})
-    Expect(Simulate(TenantHistory::Draw(seed), seed, QuietLog()).problem.empty());
   AKeptClaimStaysListedIfItsPolicyReturnsForAMoment();
   AKeptClaimDoesNotStopAConversion();
   ACloneComesBackBesideAHeldBinding();

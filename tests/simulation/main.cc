@@ -15,16 +15,17 @@
 
 #include "background/cluster/objects.h"
 #include "doc/literals.h"
-#include "invariants.h"
 #include "json/json.h"
 #include "kube/reflector.h"
+#include "play.h"
+#include "shrink.h"
 
 namespace portcullis::simulation {
 namespace {
 
 constexpr const char* kUsage =
     "usage: controller_simulator [--teams | --changes | --tenants | --callers | --members |\n"
-    "                             --namespaces | --shares]\n"
+    "                             --namespaces | --shares | --projects]\n"
     "                            [--verbose] [--no-shrink] [--traces] COUNT [FIRST_SEED]\n"
     "       controller_simulator --transcript SEED\n"
     "       controller_simulator --serve\n";
@@ -124,7 +125,8 @@ void PrintSteps(const CallerHistory& history) {
 }
 
 void PrintSteps(const MemberHistory& history) {
-  std::printf("  setup: CREATE%s%s\n", history.matches_updates ? " UPDATE" : "",
+  std::printf("  setup: CREATE%s%s%s\n", history.matches_updates ? " UPDATE" : "",
+              history.has_password ? " password" : "",
               history.has_random_name ? " random-name" : "");
   for (const MemberStep& step : history.steps) std::printf("  %s\n", step.Describe().c_str());
 }
@@ -144,25 +146,18 @@ void PrintSteps(const ShareHistory& history) {
   for (const ShareStep& step : history.steps) std::printf("  %s\n", step.Describe().c_str());
 }
 
-void PrintHistory(const auto& history, const Verdict& verdict) {
-  PrintSteps(history);
-  std::printf("  result: %s\n  writes, by milliseconds since the start:\n%s",
-              verdict.problem.c_str(), (verdict.writes + verdict.listed).c_str());
+void PrintSteps(const ProjectHistory& history) {
+  std::printf("  setup: %s%s%s\n", history.is_cel ? "cel" : "classic",
+              history.generates_existing ? " generateExisting" : "",
+              history.is_for_creation ? " CREATE" : "");
+  for (const ProjectStep& step : history.steps) std::printf("  %s\n", step.Describe().c_str());
 }
 
-// Prints how often each known outcome has occurred, and returns how many of them are too frequent.
-std::uint64_t ReportKnownOutcomes(const std::map<KnownOutcome, std::vector<std::uint64_t>>& found,
-                                  std::uint64_t all_seeds) {
-  std::uint64_t too_frequent = 0;
-  for (const auto& [outcome, seeds] : found) {
-    const std::string name(kKnownOutcomeNames[static_cast<std::size_t>(outcome)]);
-    std::printf("%6zu known outcome: %s, first in seed %s\n", seeds.size(), name.c_str(),
-                std::to_string(seeds.front()).c_str());
-    if (!IsTooFrequent(seeds.size(), all_seeds)) continue;
-    std::printf("FAIL the known outcome %s is no longer rare\n", name.c_str());
-    ++too_frequent;
-  }
-  return too_frequent;
+void PrintHistory(const auto& history, const Run& run) {
+  PrintSteps(history);
+  std::printf("  writes, by version and by milliseconds since the start:\n%s", run.writes.c_str());
+  for (const auto& [promise, problem] : run.verdict.broken)
+    std::printf("  breaks %s: %s\n", promise.c_str(), problem.c_str());
 }
 
 int Main(std::vector<std::string> words) {
@@ -177,6 +172,7 @@ int Main(std::vector<std::string> words) {
   const bool has_members = std::erase(words, "--members") != 0;
   const bool has_namespaces = std::erase(words, "--namespaces") != 0;
   const bool has_shares = std::erase(words, "--shares") != 0;
+  const bool has_projects = std::erase(words, "--projects") != 0;
   const bool is_transcript = std::erase(words, "--transcript") != 0;
   std::vector<std::uint64_t> numbers;
   for (const std::string& word : words) {
@@ -192,33 +188,31 @@ int Main(std::vector<std::string> words) {
   if (is_transcript) return PrintTranscript(numbers[0], quiet);
   const std::uint64_t first = numbers.size() == 2 ? numbers[1] : 1;
   std::uint64_t failed = 0;
-  std::map<std::string, unsigned> allowances;
-  std::map<KnownOutcome, std::vector<std::uint64_t>> known_seeds;
+  std::map<std::string, unsigned> cases;
   std::printf("seeds %s to %s\n", std::to_string(first).c_str(),
               std::to_string(first + numbers[0] - 1).c_str());
   const auto play = [&](auto history, std::uint64_t seed) {
-    const Verdict verdict = Simulate(history, seed, is_verbose ? loud : quiet);
-    if (is_verbose) PrintHistory(history, verdict);
-    if (shows_traces)
-      std::printf("trace %s %s\n", std::to_string(seed).c_str(),
-                  std::to_string(verdict.trace).c_str());
-    for (const auto& [name, count] : verdict.allowances) allowances[name] += count;
-    for (const KnownOutcome outcome : verdict.known_outcomes) known_seeds[outcome].push_back(seed);
+    const Run run = Play(history, seed, is_verbose ? loud : quiet);
+    const std::string name = std::to_string(seed);
+    if (is_verbose) PrintHistory(history, run);
+    if (shows_traces) std::printf("trace %s %s\n", name.c_str(), std::to_string(run.trace).c_str());
+    for (const auto& [what, count] : run.verdict.cases) cases[what] += count;
+    for (const auto& [promise, problem] : run.verdict.broken) {
+      std::printf("FAIL seed %s breaks %s: %s\n", name.c_str(), promise.c_str(), problem.c_str());
+      ++cases["~ seeds that break " + promise];
+    }
     constexpr std::uint64_t kRepeatedEvery = 20;
-    if ((seed - first) % kRepeatedEvery == 0 &&
-        Simulate(history, seed, quiet).trace != verdict.trace) {
-      std::printf("FAIL seed %s gives another trace the second time\n",
-                  std::to_string(seed).c_str());
-      ++failed;
-    } else if (verdict.invariant != 0) {
-      std::printf("FAIL seed %s breaks invariant %d: %s\n", std::to_string(seed).c_str(),
-                  verdict.invariant, verdict.problem.c_str());
+    if (!run.verdict.broken.empty()) {
       ++failed;
       // Shrinking takes some dozens of runs, so only the first failure gets it.
       if (std::exchange(shrinks, false)) {
-        history = Shrink(history, seed, verdict.invariant, quiet);
-        PrintHistory(history, Simulate(history, seed, is_verbose ? loud : quiet));
+        history = Shrink(history, seed, run.verdict.broken.begin()->first, quiet);
+        PrintHistory(history, Play(history, seed, is_verbose ? loud : quiet));
       }
+    } else if ((seed - first) % kRepeatedEvery == 0 &&
+               Play(history, seed, quiet).trace != run.trace) {
+      std::printf("FAIL seed %s gives another trace the second time\n", name.c_str());
+      ++failed;
     }
     std::fflush(stdout);
   };
@@ -235,15 +229,16 @@ int Main(std::vector<std::string> words) {
       play(NamespaceHistory::Draw(seed), seed);
     } else if (has_shares) {
       play(ShareHistory::Draw(seed), seed);
+    } else if (has_projects) {
+      play(ProjectHistory::Draw(seed), seed);
     } else if (has_teams) {
       play(TeamHistory::Draw(seed), seed);
     } else {
       play(History::Draw(seed), seed);
     }
   }
-  for (const auto& [name, count] : allowances) std::printf("%6u %s\n", count, name.c_str());
+  for (const auto& [name, count] : cases) std::printf("%6u %s\n", count, name.c_str());
   const std::uint64_t passed = numbers[0] - failed;
-  failed += ReportKnownOutcomes(known_seeds, numbers[0]);
   std::printf("%s passed, %s failed\n", std::to_string(passed).c_str(),
               std::to_string(failed).c_str());
   return failed == 0 ? 0 : 1;

@@ -4,6 +4,7 @@
 #include <cstddef>
 
 #include "change_history.h"
+#include "judge/rules.h"
 #include "model.h"
 
 namespace portcullis::simulation {
@@ -11,8 +12,31 @@ namespace {
 
 class MemberActor {
  public:
-  MemberActor(Cluster& cluster, const MemberHistory& history, bool has_password)
-      : cluster_(cluster), history_(history), has_password_(has_password) {}
+  MemberActor(Cluster& cluster, const MemberHistory& history)
+      : cluster_(cluster), history_(history) {}
+
+  std::string ClassicEquivalent() const {
+    constexpr std::string_view kAccount = "{{request.object.metadata.labels.account}}";
+    // The rule matches an active team in which `label` is "yes" too.
+    const auto rule = [](std::string_view kind, std::string_view name, std::string_view content,
+                         std::string_view label = {}) {
+      return Fill(R"({"match":{"any":[{"resources":{"kinds":["Deployment"],
+          "selector":{"matchLabels":{"active":"yes"%4}}}}]},
+          "generate":{"kind":"%1","namespace":"{{request.namespace}}","name":"%2","data":{%3}}})",
+                  {kind, name, content, label.empty() ? "" : Fill(R"(,"%1":"yes")", {label})});
+    };
+    std::string rules = Fill(
+        "%1,%2,%3,%4",
+        {rule("RoleBinding", "lead", BindingFor("{{request.object.metadata.labels.lead}}")),
+         rule("ServiceAccount", kAccount, ""), rule("RoleBinding", "robot", BindingFor(kAccount)),
+         rule("ConfigMap", "settings", Fill(R"("data":{"v":"%1"})", {std::to_string(revision_)}))});
+    for (const std::string user : {"ann", "bob", "cy"})
+      rules += "," + rule("RoleBinding", "member-" + user, BindingFor(user), user);
+    if (history_.has_password)
+      rules += "," + rule("Secret", history_.has_random_name ? "token-{{random()}}" : "db",
+                          R"x("stringData":{"v":"{{random()}}"})x");
+    return Fill(R"({"spec":{"rules":[%1]}})", {rules});
+  }
 
   std::string NextPolicy() {
     const auto object = [](std::string_view kind, std::string_view name, std::string_view rest) {
@@ -34,20 +58,22 @@ class MemberActor {
               binding("'robot'", "variables.labels.account"),
               object("ConfigMap", "'settings'",
                      Fill(", 'data': dyn({'v': '%1'})", {std::to_string(++revision_)}))});
-    if (has_password_)
+    if (history_.has_password)
       fixed += ", " + object("Secret",
                              history_.has_random_name ? "'token-' + random('[a-z]{8}')" : "'db'",
                              ", 'stringData': dyn({'v': random('[a-z]{16}')})");
     return Fill(
         R"x({"apiVersion":"policies.kyverno.io/v1","kind":"GeneratingPolicy",
-        "metadata":{"name":"members"},"spec":{"evaluation":{"synchronize":{"enabled":true}},
+        "metadata":{"name":"members","annotations":{%4}},
+        "spec":{"evaluation":{"synchronize":{"enabled":true}},
         "matchConstraints":{"resourceRules":[{"apiGroups":["apps"],"apiVersions":["v1"],
           "resources":["deployments"],"operations":["CREATE"%1]}]},
         "matchConditions":[{"name":"c","expression":"object.metadata.labels.active == 'yes'"}],
         "variables":[{"name":"labels","expression":"object.metadata.labels"}],
         "generate":[{"expression":"generator.Apply(object.metadata.namespace, [%2])"},
           {"expression":"generator.Apply(object.metadata.namespace, ['ann', 'bob', 'cy'].filter(m, variables.labels[m] == 'yes').map(m, %3))"}]}})x",
-        {history_.matches_updates ? R"(,"UPDATE")" : "", fixed, binding("'member-' + m", "m")});
+        {history_.matches_updates ? R"(,"UPDATE")" : "", fixed, binding("'member-' + m", "m"),
+         ModelAnnotation(ClassicEquivalent())});
   }
 
   void Play(const MemberStep& step) {
@@ -79,7 +105,6 @@ class MemberActor {
  private:
   Cluster& cluster_;
   const MemberHistory& history_;
-  const bool has_password_;
   unsigned revision_ = 0;
 };
 
@@ -100,7 +125,9 @@ MemberHistory MemberHistory::Draw(std::uint64_t seed) {
   constexpr std::array kFaults = {kRestart, kCrash, kErrors, kLostAnswers, kLag, kHeal};
   constexpr std::array<std::string_view, 3> kUsers = {"ann", "bob", "cy"};
   Dice dice(~seed);
-  MemberHistory out{.matches_updates = dice.Chance(30), .has_random_name = dice.Chance(25)};
+  MemberHistory out{.matches_updates = dice.Chance(30),
+                    .has_password = dice.Chance(80),
+                    .has_random_name = dice.Chance(25)};
   const bool has_faults = dice.Chance(50);
   for (int i = 0; i < kSteps; ++i) {
     const MemberAction last = dice.Chance(40) ? MemberAction::kSetLead : MemberAction::kFault;
@@ -113,9 +140,9 @@ MemberHistory MemberHistory::Draw(std::uint64_t seed) {
   return out;
 }
 
-void PlayMembers(Cluster& cluster, const MemberHistory& history, bool has_password) {
+void PlayMembers(Cluster& cluster, const MemberHistory& history) {
   constexpr std::uint64_t kUntilSettled = 4000;
-  MemberActor actor(cluster, history, has_password);
+  MemberActor actor(cluster, history);
   PrepareTeams(cluster);
   cluster.Create(actor.NextPolicy());
   cluster.StartReplicas();

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_TESTS_SIMULATION_MEMBER_HISTORY_H_
 #define PORTCULLIS_TESTS_SIMULATION_MEMBER_HISTORY_H_
 
-// Histories in which the members of a team come and go. Each is played twice, with and without a
+// Histories in which the members of a team come and go. Most have a
 // password in the team's GeneratingPolicy. A team is the Deployment `app` in team-0 or team-1, and
 // the policy generates these objects beside it while its label `active` is "yes":
 //
@@ -46,6 +46,7 @@ struct MemberStep {
 
 struct MemberHistory {
   bool matches_updates = false;
+  bool has_password = false;
   // The Secret of the password has a random name too.
   bool has_random_name = false;
   std::vector<MemberStep> steps = {};
@@ -54,7 +55,7 @@ struct MemberHistory {
 };
 
 // Starts the replicas, creates the policy and two teams, and plays the steps.
-void PlayMembers(Cluster& cluster, const MemberHistory& history, bool has_password);
+void PlayMembers(Cluster& cluster, const MemberHistory& history);
 
 }  // namespace portcullis::simulation
 

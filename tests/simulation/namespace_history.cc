@@ -18,15 +18,10 @@ constexpr unsigned kShops = 28;
 constexpr std::array<unsigned, 6> kBusyShops = {10, 11, 12, 13, 36, 37};
 
 std::string ShopName(unsigned number) { return "shop-" + std::to_string(number); }
-std::string HomeOf(unsigned number) { return ShopName(kFirstShop + number % 2); }
+std::string HomeOfTeam(unsigned number) { return ShopName(kFirstShop + number % 2); }
 
 std::string TenantNamespace(const std::string& name) {
   return Fill(R"({"kind":"Namespace","metadata":{"name":"%1","labels":{"tenant":"yes"}}})", {name});
-}
-
-std::string BindingFor(std::string_view user) {
-  return Fill(R"("roleRef":{"kind":"Role","name":"r"},"subjects":[{"kind":"User","name":"%1"}])",
-              {user});
 }
 
 // The rule matches the Namespaces that have `label`. `generate` has the members that differ.
@@ -110,7 +105,7 @@ NamespaceActor::NamespaceActor(Cluster& cluster, const NamespaceHistory& history
   for (unsigned number = kFirstShop; number != kFirstShop + kShops; ++number)
     cluster.Create(TenantNamespace(ShopName(number)));
   for (const unsigned number : kBusyShops) {
-    Label(number, "team", Fill(R"("%1")", {HomeOf(number)}));
+    Label(number, "team", Fill(R"("%1")", {HomeOfTeam(number)}));
     if (history.follows_kyverno) GenerateAsKyverno(number);
     if (history.follows_kyverno && number % 3 == 0) Label(number, "tenant", "null");
   }
@@ -204,12 +199,12 @@ void NamespaceActor::ComeToRest() {
   cluster_.RunFor(std::max(disturbance, std::exchange(longest_delay_milliseconds_, 0)));
   const std::uint64_t end = cluster_.now() + kLongestWorkMilliseconds;
   const auto is_deleting = [this] {
-    return !ListedAs(BacklogState::kDeleting, cluster_.Listed()).empty();
+    return std::ranges::count(cluster_.Listed(), BacklogState::kDeleting,
+                              &background::Backlog::Item::state) != 0;
   };
   do {
     cluster_.RunFor(kUntilSavedMilliseconds);
   } while ((cluster_.HasQueuedWork() || is_deleting()) && cluster_.now() < end);
-  rests_.insert(cluster_.now());
 }
 
 void NamespaceActor::CauseBacklog(Dice& dice) {
@@ -271,7 +266,7 @@ void NamespaceActor::Play(const NamespaceStep& step) {
     Label(step.number, key, has_label ? "null" : Fill(R"("%1")", {value}));
   };
   if (step.action == kToggleTenant) toggle("tenant", "yes");
-  if (step.action == kToggleTeam) toggle("team", HomeOf(step.number));
+  if (step.action == kToggleTeam) toggle("team", HomeOfTeam(step.number));
   if (step.action == kUpdate) Label(step.number, "step", Fill(R"("%1")", {Next()}));
   if (step.action == kDeleteDeny) cluster_.Delete(Fill("configmaps/%1/deny", {ns}));
   if (step.action == kCopyDeny) CopyDeny(step.number, dice.Chance(50));

@@ -15,7 +15,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -58,13 +57,6 @@ struct NamespaceHistory {
   static NamespaceHistory Draw(std::uint64_t seed);
 };
 
-// A write that the controllers must make before they have worked off a backlog.
-struct UrgentWrite {
-  std::string key;  // as in Write::Key
-  // How many writes the API server had stored when the controllers could begin.
-  std::size_t writes_before = 0;
-};
-
 class NamespaceActor {
  public:
   // Creates the policies and the Namespaces, and starts the replicas. `cluster` is borrowed.
@@ -77,10 +69,6 @@ class NamespaceActor {
   // Ends the faults and delays, and runs until the controllers have no work left.
   void ComeToRest();
   const std::vector<UrgentWrite>& urgent_writes() const { return urgent_writes_; }
-  // The times, in milliseconds, at which the controllers had run for every earlier change.
-  const std::set<std::uint64_t>& rests() const { return rests_; }
-  // The content that `deny` must have.
-  const std::string& revision() const { return revision_; }
 
  private:
   std::string Next() { return std::to_string(++serial_); }
@@ -95,7 +83,6 @@ class NamespaceActor {
 
   Cluster& cluster_;
   std::vector<UrgentWrite> urgent_writes_;
-  std::set<std::uint64_t> rests_;
   std::string revision_;
   // True if there has been a fault since the cluster was last at rest.
   bool is_disturbed_ = false;

@@ -5,9 +5,9 @@
 #include <cstddef>
 #include <utility>
 
-#include "background/triggers/model/object_decision.h"
 #include "base/join.h"
 #include "change_history.h"
+#include "judge/rules.h"
 #include "model.h"
 
 namespace portcullis::simulation {
@@ -91,16 +91,20 @@ ShareHistory ShareHistory::Draw(std::uint64_t seed) {
   return out;
 }
 
+void ServeStatefulSets(ApiServer& server) {
+  server.AddResource({.group = "apps",
+                      .version = "v1",
+                      .plural = "statefulsets",
+                      .kind = "StatefulSet",
+                      .namespaced = true,
+                      .has_status = true});
+}
+
 ShareActor::ShareActor(Cluster& cluster, const ShareHistory& history)
     : cluster_(cluster), history_(history) {
   constexpr std::uint64_t kUntilSettled = 5000;
   PrepareTeams(cluster);
-  cluster.server().AddResource({.group = "apps",
-                                .version = "v1",
-                                .plural = "statefulsets",
-                                .kind = "StatefulSet",
-                                .namespaced = true,
-                                .has_status = true});
+  ServeStatefulSets(cluster.server());
   policies_ = {{Next("policy"), {"Deployment"}, {"files", "password", "notes"}}};
   if (history.workloads == Workloads::kBothInOnePolicy)
     policies_.front().kinds.emplace_back("StatefulSet");
@@ -123,22 +127,28 @@ std::string ShareActor::KeyOf(const Policy& policy) const {
 }
 
 void ShareActor::Apply(const Policy& policy) {
-  const std::string kinds = base::Join(policy.kinds, ",", [this](std::string_view kind) {
-    return Fill(R"("%1")", {history_.is_cel ? PluralOfWorkload(kind) : kind});
-  });
-  const std::string rules = base::Join(policy.parts, ",", [&](std::string_view part) {
-    const bool notes_user = history_.reads_requester && part != "notes";
-    return history_.is_cel ? CelOfSharedPart(part, policy.revision, notes_user)
-                           : RuleOfSharedPart(part, policy.revision, notes_user, kinds);
-  });
+  const auto kinds = [&](bool is_cel) {
+    return base::Join(policy.kinds, ",", [&](std::string_view kind) {
+      return Fill(R"("%1")", {is_cel ? PluralOfWorkload(kind) : kind});
+    });
+  };
+  const auto rules = [&](bool is_cel) {
+    return base::Join(policy.parts, ",", [&](std::string_view part) {
+      const bool notes_user = history_.reads_requester && part != "notes";
+      return is_cel ? CelOfSharedPart(part, policy.revision, notes_user)
+                    : RuleOfSharedPart(part, policy.revision, notes_user, kinds(false));
+    });
+  };
   constexpr std::string_view kCel = R"({"apiVersion":"policies.kyverno.io/v1",
-      "kind":"GeneratingPolicy","metadata":{"name":"%1"},"spec":{
+      "kind":"GeneratingPolicy","metadata":{"name":"%1","annotations":{%4}},"spec":{
       "evaluation":{"synchronize":{"enabled":true}},"generate":[%2],
       "matchConstraints":{"resourceRules":[{"apiGroups":["apps"],"apiVersions":["v1"],
         "resources":[%3],"operations":["CREATE","UPDATE"]}]}}})";
   constexpr std::string_view kClassic = R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy",
       "metadata":{"name":"%1"},"spec":{"background":false,"rules":[%2]}})";
-  const std::string json = Fill(history_.is_cel ? kCel : kClassic, {policy.name, rules, kinds});
+  std::string json = Fill(kClassic, {policy.name, rules(false)});
+  if (history_.is_cel)
+    json = Fill(kCel, {policy.name, rules(true), kinds(true), ModelAnnotation(json)});
   if (!cluster_.Patch(KeyOf(policy), json).ok() && !cluster_.Create(json).ok())
     Abort("cannot apply " + json);
 }
@@ -212,11 +222,10 @@ void ShareActor::ChangePolicy(const ShareStep& step) {
 }
 
 void ShareActor::Play(const ShareStep& step) {
-  using background::IsAnyOf;
   using enum ShareAction;
   const std::vector<std::string> workloads = WorkloadsOf(step.data);
   const std::string owner = workloads.empty() ? "" : workloads.back();
-  if (IsAnyOf(step.action, kCreate, kReplace, kVisit)) {
+  if (step.action == kCreate || step.action == kReplace || step.action == kVisit) {
     const std::string created = Create(step.data, step.is_second_kind);
     cluster_.RunFor(step.gap);
     if (step.action != kCreate) cluster_.Delete(step.action == kVisit ? created : owner);
@@ -232,7 +241,7 @@ void ShareActor::Play(const ShareStep& step) {
     cluster_.RunFor(step.gap);
     Create(step.data, owner.starts_with("statefulsets"), owner.substr(owner.rfind('/') + 1));
   }
-  if (IsAnyOf(step.action, kRenamePolicy, kSplitPolicy, kEditPolicy)) ChangePolicy(step);
+  if (step.action >= kRenamePolicy && step.action <= kEditPolicy) ChangePolicy(step);
   if (step.action == kRestartBusy) {
     cluster_.ThrottleLists(step.is_second_kind ? "deployments" : "statefulsets", kBusyMilliseconds);
     PlayFault(cluster_, Action::kRestart);

@@ -64,6 +64,8 @@ struct ShareHistory {
   static ShareHistory Draw(std::uint64_t seed);
 };
 
+void ServeStatefulSets(ApiServer& server);
+
 class ShareActor {
  public:
   // Creates the policies, and starts the replicas. Both arguments are borrowed.

@@ -44,8 +44,8 @@ std::string TeamPolicy(std::string_view name, std::string_view match, std::strin
 
 std::string Makes(std::string_view kind, std::string_view name, std::string_view settings = {},
                   std::string_view value = "made") {
-  return Fill(R"(%3"apiVersion":"v1","kind":"%1","name":"%2","data":{"data":{"v":"%4"}})",
-              {kind, name, settings, value});
+  return Fill(R"(%3"apiVersion":"v1","kind":"%1","name":"%2","data":{"%5":{"v":"%4"}})",
+              {kind, name, settings, value, kind == "Secret" ? "stringData" : "data"});
 }
 
 }  // namespace

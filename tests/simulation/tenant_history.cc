@@ -4,37 +4,10 @@
 #include <cstddef>
 
 #include "change_history.h"
+#include "judge/rules.h"
 
 namespace portcullis::simulation {
 namespace {
-
-std::string CelPlan(std::string_view plan, std::string_view host, bool rotates) {
-  const auto object = [](std::string_view version, std::string_view kind, std::string_view metadata,
-                         std::string_view rest) {
-    return Fill("dyn({'apiVersion': dyn('%1'), 'kind': dyn('%2'), 'metadata': dyn({%3}), %4})",
-                {version, kind, metadata, rest});
-  };
-  return Fill(
-      R"x({"apiVersion":"policies.kyverno.io/v1","kind":"GeneratingPolicy",
-      "metadata":{"name":"%1"},"spec":{
-      "evaluation":{"synchronize":{"enabled":true},"generateExisting":{"enabled":true}},
-      "matchConstraints":{"resourceRules":[{"apiGroups":["apps"],"apiVersions":["v1"],
-        "resources":["deployments"],"operations":["CREATE"%2]}]},
-      "matchConditions":[{"name":"c","expression":"object.metadata.labels.plan == '%1'"}],
-      "variables":[{"name":"pull","expression":"resource.Get('v1', 'secrets', 'vault', 'pull-%1')"}],
-      "generate":[{"expression":"generator.Apply(object.metadata.namespace, [%3, %4, %5])"},
-        {"expression":"generator.Apply(object.metadata.namespace, [variables.pull])"}]}})x",
-      {plan, rotates ? R"(,"UPDATE")" : "",
-       object("v1", "PersistentVolumeClaim", "'name': 'files'",
-              "'spec': dyn({'storageClassName': 'slow'})"),
-       object("v1", "Secret", "'name': 'password'",
-              Fill("'stringData': dyn({'v': random('[a-z]{16}'), 'host': '%1'})", {host})),
-       object(
-           "rbac.authorization.k8s.io/v1", "RoleBinding",
-           Fill("'name': dyn('access-%1'), 'annotations': dyn({'ticket': random()})", {plan}),
-           "'roleRef': dyn({'kind': 'Role', 'name': 'r'}), "
-           "'subjects': dyn([{'kind': dyn('User'), 'name': dyn(object.metadata.labels.lead)}])")});
-}
 
 std::string ClassicPlan(std::string_view plan, std::string_view host, bool rotates) {
   const auto rule = [&](std::string_view version, std::string_view kind, std::string_view name,
@@ -60,6 +33,34 @@ std::string ClassicPlan(std::string_view plan, std::string_view host, bool rotat
             "subjects":[{"kind":"User","name":"{{request.object.metadata.labels.lead}}"}]})x"),
        rule("v1", "Secret", Fill("pull-%1", {plan}),
             Fill(R"("clone":{"namespace":"vault","name":"pull-%1"})", {plan}))});
+}
+
+std::string CelPlan(std::string_view plan, std::string_view host, bool rotates) {
+  const auto object = [](std::string_view version, std::string_view kind, std::string_view metadata,
+                         std::string_view rest) {
+    return Fill("dyn({'apiVersion': dyn('%1'), 'kind': dyn('%2'), 'metadata': dyn({%3}), %4})",
+                {version, kind, metadata, rest});
+  };
+  return Fill(
+      R"x({"apiVersion":"policies.kyverno.io/v1","kind":"GeneratingPolicy",
+      "metadata":{"name":"%1","annotations":{%6}},"spec":{
+      "evaluation":{"synchronize":{"enabled":true},"generateExisting":{"enabled":true}},
+      "matchConstraints":{"resourceRules":[{"apiGroups":["apps"],"apiVersions":["v1"],
+        "resources":["deployments"],"operations":["CREATE"%2]}]},
+      "matchConditions":[{"name":"c","expression":"object.metadata.labels.plan == '%1'"}],
+      "variables":[{"name":"pull","expression":"resource.Get('v1', 'secrets', 'vault', 'pull-%1')"}],
+      "generate":[{"expression":"generator.Apply(object.metadata.namespace, [%3, %4, %5])"},
+        {"expression":"generator.Apply(object.metadata.namespace, [variables.pull])"}]}})x",
+      {plan, rotates ? R"(,"UPDATE")" : "",
+       object("v1", "PersistentVolumeClaim", "'name': 'files'",
+              "'spec': dyn({'storageClassName': 'slow'})"),
+       object("v1", "Secret", "'name': 'password'",
+              Fill("'stringData': dyn({'v': random('[a-z]{16}'), 'host': '%1'})", {host})),
+       object("rbac.authorization.k8s.io/v1", "RoleBinding",
+              Fill("'name': dyn('access-%1'), 'annotations': dyn({'ticket': random()})", {plan}),
+              "'roleRef': dyn({'kind': 'Role', 'name': 'r'}), "
+              "'subjects': dyn([{'kind': dyn('User'), 'name': dyn(object.metadata.labels.lead)}])"),
+       ModelAnnotation(ClassicPlan(plan, host, rotates))});
 }
 
 }  // namespace
