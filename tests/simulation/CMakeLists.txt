@@ -47,7 +47,11 @@ pc_join(promise_examples promise_examples.cc promise_hold_examples.cc)
 target_link_libraries(promise_examples PRIVATE simulation pc_warnings pc_test_warnings)
 add_test(NAME promise_examples COMMAND promise_examples)
 
-pc_test_code(hold_examples promise_examples)
+add_executable(race_examples race_examples.cc)
+target_link_libraries(race_examples PRIVATE simulation pc_warnings pc_test_warnings)
+add_test(NAME race_examples COMMAND race_examples)
+
+pc_test_code(hold_examples promise_examples race_examples)
 if(build_type STREQUAL "RELEASE")
   # Unlike other tests, the seeds take longer to run than to compile.
   foreach(target simulation simulation_judge controller_simulator)
