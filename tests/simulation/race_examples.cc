@@ -88,6 +88,11 @@ class Scene : public Cluster {
   explicit Scene(const std::string& policy) : Cluster(1, {}, QuietLog()) {
     PrepareProjects(*this);
     ServeStatefulSets(server());
+    server().AddResource({.group = "kyverno.io",
+                          .version = "v2",
+                          .plural = "policyexceptions",
+                          .kind = "PolicyException",
+                          .namespaced = true});
     Create(R"({"kind":"ConfigMap","metadata":{"namespace":"store","name":"team"},
         "data":{"members":"ann,bob"}})");
     Create(policy);
@@ -197,6 +202,16 @@ void AWorkloadForWhichTheRuleFailsKeepsAClaim() {
   scene.Create(ClassicJson("q", ClaimRule("gold", "{{request.object.metadata.labels.absent}}")));
   scene.Deploy("deployments", "second", "gold");
   Expect(scene.OutlivesFirstWorkload(kSharedClaim));
+}
+
+void AnExemptWorkloadKeepsAQuota() {
+  Scene scene(ClassicJson("p", QuotaRule()));
+  scene.Create(R"({"apiVersion":"kyverno.io/v2","kind":"PolicyException",
+        "metadata":{"namespace":"store","name":"all"},"spec":{
+        "exceptions":[{"policyName":"p","ruleNames":["quota"]}],
+        "match":{"any":[{"resources":{"kinds":["Deployment"],"names":["second"]}}]}}})");
+  scene.Deploy("deployments", "second");
+  Expect(scene.OutlivesFirstWorkload("configmaps/store/quota"));
 }
 
 // Some workload wants the claim at every moment, but no single list need show one.
@@ -357,6 +372,7 @@ void RunRaceExamples() {
   AWorkloadThatNoWatchHasShownKeepsAClaimOfAnotherPolicy();
   AWorkloadWithAnUnknownRequesterKeepsAClaim();
   AWorkloadForWhichTheRuleFailsKeepsAClaim();
+  AnExemptWorkloadKeepsAQuota();
   AClaimSurvivesAWorkloadThatChangesItsKindBetweenTwoLists();
   AnAnswerThatIsOlderThan30SecondsDeletesNoClaim();
   AManifestThatIsAppliedAfterTheLastReadKeepsItsObject();
