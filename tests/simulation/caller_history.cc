@@ -37,7 +37,7 @@ std::string CallerManifest(unsigned object, std::string_view prefix = {}) {
 
 std::string NotingPolicy(const CallerHistory& history) {
   const std::string_view failure = history.fails_closed ? "Fail" : "Ignore";
-  const std::string classic =
+  std::string classic =
       Fill(R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy","metadata":{"name":"notes"},
       "spec":{"background":false,"failurePolicy":"%1","rules":[{"name":"note",
       "match":{"any":[{"resources":{"kinds":["Namespace","Deployment"],

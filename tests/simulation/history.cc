@@ -116,7 +116,7 @@ std::string CelPolicy(std::string_view classic, std::string_view name, std::stri
 }
 
 std::string MirrorPolicy(Form form) {
-  const std::string classic = Fill(
+  std::string classic = Fill(
       R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy","metadata":{"name":"mirror"},
       "spec":{"background":false,"rules":[{"name":"r","match":{"any":[{"resources":{%1}}]},
       "generate":{"apiVersion":"v1","kind":"ConfigMap","namespace":"vault","name":"data-web-0",
@@ -264,7 +264,7 @@ History History::WithoutRaces() const {
 
 std::string Actor::DataPolicy() {
   const std::string version = Next();
-  const std::string classic = ClassicPolicy(
+  std::string classic = ClassicPolicy(
       "data", Fill("%1%2", {kSelected, OperationsOf(setup_.data)}),
       SynchronizedData(
           "data",
@@ -277,7 +277,7 @@ std::string Actor::DataPolicy() {
 
 std::string Actor::PasswordPolicy() const {
   const std::string name = "password-" + std::to_string(renamings_);
-  const std::string classic =
+  std::string classic =
       ClassicPolicy(name, setup_.password == Form::kOperations ? R"(,"operations":["CREATE"])" : "",
                     Generates("Secret", Fill("password-%1", {kName}),
                               R"x("synchronize":true,"generateExisting":true,

@@ -161,7 +161,7 @@ std::string ProjectActor::JsonOf(std::string_view policy) {
   const std::string settings =
       Fill(R"("synchronize":true,"generateExisting":%1,"orphanDownstreamOnPolicyDelete":%2)",
            {existing, orphans});
-  const std::string classic =
+  std::string classic =
       Fill(R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy","metadata":{"name":"%1"},
       "spec":{"background":false,"rules":[%2]}})",
            {policy, base::Join(parts, ",", [&](const ProjectPart& part) {
