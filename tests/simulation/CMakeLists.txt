@@ -40,20 +40,15 @@ add_test(NAME failing_takeover_simulation COMMAND controller_simulator --changes
 add_test(NAME dead_heir_simulation COMMAND controller_simulator 1 52000425)
 add_test(NAME simulated_api_server COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/contract.py $<TARGET_FILE:controller_simulator>)
 
-add_executable(hold_examples)
-pc_join(hold_examples change_examples.cc day_two_examples.cc deletion_examples.cc leader_change_examples.cc
-        journal_examples.cc kept_examples.cc order_examples.cc waiting_examples.cc hold_examples.cc)
-pc_join(hold_examples known_outcome_examples.cc large_request_examples.cc recording_examples.cc requester_examples.cc
-        share_examples.cc)
-target_link_libraries(hold_examples PRIVATE simulation pc_warnings pc_test_warnings)
-add_test(NAME hold_examples COMMAND hold_examples WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-
-add_executable(promise_examples)
-pc_join(promise_examples promise_examples.cc promise_hold_examples.cc)
+add_executable(promise_examples promise_examples.cc)
+pc_join(promise_examples promise_cluster.cc promise_policy.cc change_examples.cc deletion_examples.cc event_examples.cc
+        failure_examples.cc following_examples.cc hold_examples.cc journal_examples.cc large_request_examples.cc
+        mutation_examples.cc order_examples.cc ownership_examples.cc recording_examples.cc requester_examples.cc
+        share_examples.cc value_examples.cc)
 target_link_libraries(promise_examples PRIVATE simulation pc_warnings pc_test_warnings)
-add_test(NAME promise_examples COMMAND promise_examples)
+add_test(NAME promise_examples COMMAND promise_examples WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 
-pc_test_code(hold_examples promise_examples)
+pc_test_code(promise_examples)
 if(build_type STREQUAL "RELEASE")
   # Unlike other tests, the seeds take longer to run than to compile.
   foreach(target simulation controller_simulator)

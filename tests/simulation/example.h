@@ -1,26 +1,27 @@
 #ifndef PORTCULLIS_TESTS_SIMULATION_EXAMPLE_H_
 #define PORTCULLIS_TESTS_SIMULATION_EXAMPLE_H_
 
-// Plays one fixed situation in the simulated cluster, and counts its expectations.
+// Selects and runs examples, and counts their expectations. An example is a function that plays one
+// fixed situation in the simulated cluster.
 
 #include <fcntl.h>
 
+#include <cstdint>
 #include <cstdio>
-#include <optional>
 #include <set>
 #include <source_location>
 #include <string>
+#include <string_view>
 
-#include "doc/accessors.h"
-#include "go/encoding.h"
-#include "history.h"
+#include "cluster.h"
+#include "objects.h"
 
 namespace portcullis::simulation {
 
-using enum Action;
+using background::BacklogState;
 using Names = std::set<std::string>;
 
-// Long enough for a new leader to start and for the backlog to be published.
+// This many milliseconds let a new leader start and publish the backlog.
 inline constexpr std::uint64_t kUntilListed = 8000;
 
 struct Tally {
@@ -43,84 +44,44 @@ inline telemetry::Log& QuietLog() {
   return log;
 }
 
-inline Names ListedNames(const Cluster& cluster, background::BacklogState state) {
-  Names out;
-  for (const background::Backlog::Item& item : cluster.Listed()) {
-    if (item.state == state) out.insert(item.object.substr(item.object.find('/') + 1));
-  }
-  return out;
-}
-
-inline Names HeldNames(const Cluster& cluster) {
-  return ListedNames(cluster, background::BacklogState::kHeld);
-}
-
-class Example {
- public:
-  // Starts the replicas with the flag, and creates the triggers web-0 and web-1.
-  void Begin(simulation::Setup setup) {
-    setup.settings.kyverno_compat = true;
-    BeginAsGiven(setup);
-  }
-  void BeginAsGiven(const simulation::Setup& setup) {
-    actor_.emplace(cluster_.emplace(1, setup.settings, QuietLog()), setup);
-    Start();
-    for (const int trigger : {0, 1}) Do(kCreate, trigger);
-  }
-  void Start() {
-    cluster_->StartReplicas();
-    cluster_->RunFor(kUntilListed);
-  }
-  void Restart() {
-    cluster_->StopReplicas();
-    Start();
-  }
-  void StopPredicting() {
-    cluster_->StopReplicas();
-    cluster_->StopPredicting();
-    Start();
-    cluster_->RunFor(3 * kResyncPeriod);
-  }
-  void Do(Action action, int trigger = 0, std::string_view rule = "data") {
-    actor_->Play({action, trigger, rule, 4000});
-  }
-  void DoAtOnce(std::initializer_list<Step> steps) {
-    for (const Step& step : steps) actor_->Play(step);
-  }
-  // Its key `v`; "gone" if there is no such object.
-  std::string ValueOf(const std::string& key) {
-    const doc::Value object = cluster_->server().Find(key);
-    const std::string value(doc::MapAt(object, "data").StringAt("v"));
-    if (object.is_null()) return "gone";
-    return object.StringAt("kind") == "Secret" ? *go::Base64Decode(value) : value;
-  }
-  std::string ValueOf(std::string_view rule, int trigger) {
-    return ValueOf(ObjectKey(rule, trigger));
-  }
-  bool IsEdited(std::string_view rule, int trigger) {
-    return ValueOf(rule, trigger).starts_with("edited");
-  }
-  Names Held() const { return HeldNames(*cluster_); }
-  Cluster& cluster() { return *cluster_; }
-
- private:
-  std::optional<Cluster> cluster_;
-  std::optional<Actor> actor_;
+struct ExampleOptions {
+  std::string_view name;    // only the examples whose names contain it run
+  bool is_verbose = false;  // the replicas' logs and all writes are printed
 };
 
+inline ExampleOptions& CommandLine() {
+  static ExampleOptions options;
+  return options;
+}
+
+// The compiler puts the example's name into the name of each instance of this function.
+template <auto kExample>
+bool IsSelected() {
+  const std::string_view signature = std::source_location::current().function_name();
+  return signature.find(CommandLine().name) != std::string_view::npos;
+}
+
+// Runs an example that sets up its own cluster.
+template <auto kExample>
+void Run() {
+  if (IsSelected<kExample>()) kExample();
+}
+
 void RunChangeExamples();
-void RunDayTwoExamples();
 void RunDeletionExamples();
+void RunEventExamples();
+void RunFailureExamples();
+void RunFollowingExamples();
+void RunHoldExamples();
 void RunJournalExamples();
-void RunKeptExamples();
-void RunKnownOutcomeExamples();
 void RunLargeRequestExamples();
-void RunLeaderChangeExamples();
+void RunMutationExamples();
 void RunOrderExamples();
+void RunOwnershipExamples();
 void RunRecordingExamples();
 void RunRequesterExamples();
 void RunShareExamples();
-void RunWaitingExamples();
+void RunValueExamples();
 
 }  // namespace portcullis::simulation
 

@@ -12,7 +12,6 @@
 #include "background/triggers/journal/journal.h"
 #include "example.h"
 #include "go/encoding.h"
-#include "model.h"
 #include "noise.h"
 
 namespace portcullis::simulation {
@@ -251,12 +250,12 @@ void ADeletionWaitsForATriggerWhoseMarkIsBeingStored() {
 }  // namespace
 
 void RunJournalExamples() {
-  ALongBurstStoresABoundedNumberOfBytes();
-  ManyReplicasShareTheAllowanceOfThree();
-  ALeaderThatStopsWritesWithoutDelay();
-  RequestsThatCannotFitAreRejectedAtOnce();
-  OptionalRequestsLeaveHalfOfASecretFree();
-  ADeletionWaitsForATriggerWhoseMarkIsBeingStored();
+  Run<ALongBurstStoresABoundedNumberOfBytes>();
+  Run<ManyReplicasShareTheAllowanceOfThree>();
+  Run<ALeaderThatStopsWritesWithoutDelay>();
+  Run<RequestsThatCannotFitAreRejectedAtOnce>();
+  Run<OptionalRequestsLeaveHalfOfASecretFree>();
+  Run<ADeletionWaitsForATriggerWhoseMarkIsBeingStored>();
 }
 
 }  // namespace portcullis::simulation

@@ -10,7 +10,6 @@
 #include "background/triggers/journal/journal.h"
 #include "example.h"
 #include "go/encoding.h"
-#include "model.h"
 #include "noise.h"
 
 namespace portcullis::simulation {
@@ -251,16 +250,16 @@ void APatchThatIsTooLargeFailsOnlyItsLargeRequests() {
 }  // namespace
 
 void RunLargeRequestExamples() {
-  RejectedLargeRequestsLeaveRoomForSmallOnes();
-  OrdinaryLargeRequestsAreAdmitted();
-  ALargeRequestNeedsAHalfEmptySecret();
-  LargeRequestsWaitForRoomInTheirOrder();
-  OneReadLetsLittleThrough();
-  ASizeThatCannotBeReadIsNotGuessed();
-  ASmallRequestWaitsOnlyForItsOwnObject();
-  AnAdmittedLargeRequestWaitsInMemory();
-  LargeAndSmallRequestsShareATurn();
-  APatchThatIsTooLargeFailsOnlyItsLargeRequests();
+  Run<RejectedLargeRequestsLeaveRoomForSmallOnes>();
+  Run<OrdinaryLargeRequestsAreAdmitted>();
+  Run<ALargeRequestNeedsAHalfEmptySecret>();
+  Run<LargeRequestsWaitForRoomInTheirOrder>();
+  Run<OneReadLetsLittleThrough>();
+  Run<ASizeThatCannotBeReadIsNotGuessed>();
+  Run<ASmallRequestWaitsOnlyForItsOwnObject>();
+  Run<AnAdmittedLargeRequestWaitsInMemory>();
+  Run<LargeAndSmallRequestsShareATurn>();
+  Run<APatchThatIsTooLargeFailsOnlyItsLargeRequests>();
 }
 
 }  // namespace portcullis::simulation

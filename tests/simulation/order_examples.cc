@@ -1,153 +1,122 @@
-// Situations in which a revocation or a new tenant could end up behind a long backlog, and which
-// the seeded histories are too small to show.
+// No backlog, failing rule or hanging webhook elsewhere delays a revocation or a new tenant. The
+// seeded histories are too small to show these backlogs.
 
 #include <cstdint>
 #include <string>
 #include <string_view>
 
-#include "change_history.h"
-#include "example.h"
-#include "model.h"
+#include "promise_cluster.h"
 
 namespace portcullis::simulation {
 namespace {
 
 constexpr int kTenants = 80;
 // A backlog of all tenants lasts eight times as long as one of its writes.
-constexpr std::uint64_t kSlowWriteMilliseconds = 2000;
+constexpr std::uint64_t kSlowWrite = 2000;
+// A revocation that does not wait for a backlog takes at most this many milliseconds.
+constexpr std::uint64_t kLoneRevocation = 1000;
 
-// A cluster with `older` Namespaces for which the policy has never run, and with kTenants later
-// ones. Each tenant gets a ConfigMap, and a RoleBinding in the Namespace that its label names.
-class Tenants : public Cluster {
+// Each of kTenants Namespaces gets a ConfigMap from one policy, and a RoleBinding from another.
+class Tenants {
  public:
-  explicit Tenants(int older) : Cluster(1, {}, QuietLog()) {
-    ServeBindingsAndClaims(server());
-    for (int number = 0; number < older; ++number) Add("older-" + std::to_string(number));
-    RunFor(kUntilListed);
-    Create(Policy());
-    StartReplicas();
-    RunFor(kUntilListed);
+  explicit Tenants(PromiseCluster& c) : c_(c) {
+    Edit("first", 0);
+    c.Apply({.objects = {Binding()}, .name = "access", .triggers = {"Namespace"}});
     for (int number = 0; number < kTenants; ++number) Add("shop-" + std::to_string(number));
-    RunFor(kUntilListed);
+    c.RunFor(kResyncPeriod);
   }
 
-  void Add(const std::string& ns) { Add(ns, ns); }
-  void Add(const std::string& ns, const std::string& home) {
-    Create(Fill(R"({"kind":"Namespace","metadata":{"name":"%1","labels":{"home":"%2"}}})",
-                {ns, home}));
+  static Manifest Binding() { return kBinding.In("<name>"); }
+  void Add(const std::string& name) { c_.Create(Trigger{.name = name, .kind = "Namespace"}.Json()); }
+  // Edits the policy for the ConfigMaps. Each write of one then takes `delay` milliseconds.
+  void Edit(std::string_view value, std::uint64_t delay) {
+    c_.DelayWritesOf("ConfigMap", delay);
+    value_ = value;
+    c_.Apply({.objects = {kConfigMap.In("<name>").With(value)}, .triggers = {"Namespace"}},
+             kSlowWrite / 2);
   }
-  void Revoke(const std::string& ns) {
-    Patch("namespaces//" + ns, R"({"metadata":{"labels":{"home":null}}})");
+  // Takes the Namespace's label away, and returns whether its binding goes within `patience`.
+  bool Revokes(const std::string& name, std::uint64_t patience) {
+    Expect(c_.Has(Binding().Key(name)));
+    c_.Patch(kNamespace.Key(name), R"({"metadata":{"labels":{"on":null}}})");
+    return c_.RunUntil([&] { return !c_.Has(Binding().Key(name)); }, patience);
   }
-  // Edits both rules of the policy. Each write of a ConfigMap then takes `write_milliseconds`.
-  void Edit(std::uint64_t write_milliseconds) {
-    DelayWrites([write_milliseconds](const Value& object) -> std::uint64_t {
-      return object.StringAt("kind") == "ConfigMap" ? write_milliseconds : 0;
-    });
-    ++revision_;
-    Patch("clusterpolicies//tenant", Policy());
-    RunFor(kSlowWriteMilliseconds / 2);
-  }
-
-  bool HasBinding(const std::string& ns) {
-    return !server().Find(Fill("rolebindings/%1/%1", {ns})).is_null();
-  }
-  // Each of these runs the simulation until that has happened, and returns how long it took.
-  std::uint64_t AwaitBinding(const std::string& ns) { return Await(ns, true); }
-  std::uint64_t AwaitRevocation(const std::string& ns) { return Await(ns, false); }
-
-  int OutdatedTenants() {
+  int CountOutdated() {
     int count = 0;
     for (int number = 0; number < kTenants; ++number) {
-      const Value map = server().Find(Fill("configmaps/shop-%1/deny", {std::to_string(number)}));
-      if (doc::MapAt(map, "data").StringAt("v") != std::to_string(revision_)) ++count;
+      if (c_.ValueOf(kConfigMap.In("<name>").Key("shop-" + std::to_string(number))) != value_)
+        ++count;
     }
     return count;
   }
 
  private:
-  std::uint64_t Await(const std::string& ns, bool has_binding) {
-    const std::uint64_t begin = now();
-    while (HasBinding(ns) != has_binding && now() - begin < 10 * kResyncPeriod) RunFor(1);
-    Expect(HasBinding(ns) == has_binding);
-    return now() - begin;
-  }
-
-  std::string Policy() const {
-    constexpr std::string_view kMatch = R"("match":{"any":[{"resources":{"kinds":["Namespace"],
-        "selector":{"matchExpressions":[{"key":"home","operator":"Exists"}]}}}]})";
-    return Fill(R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy",
-        "metadata":{"name":"tenant"},"spec":{"rules":[
-        {"name":"access",%1,"generate":{"synchronize":true,"kind":"RoleBinding",
-         "apiVersion":"rbac.authorization.k8s.io/v1","name":"{{request.object.metadata.name}}",
-         "namespace":"{{request.object.metadata.labels.home}}",
-         "data":{"roleRef":{"kind":"Role","name":"r"},"subjects":[{"kind":"User","name":"%2"}]}}},
-        {"name":"deny",%1,"generate":{"synchronize":true,"apiVersion":"v1","kind":"ConfigMap",
-         "namespace":"{{request.object.metadata.name}}","name":"deny",
-         "data":{"data":{"v":"%2"}}}}]}})",
-                {kMatch, std::to_string(revision_)});
-  }
-
-  int revision_ = 0;
+  PromiseCluster& c_;
+  std::string_view value_;
 };
 
-// After an edit, a revocation waits until the rule has run for all older Namespaces.
-void ASearchForHeirsDelaysNoNewTenant() {
-  Tenants cluster(/*older=*/400);
-  cluster.Edit(0);
-  cluster.RunFor(kUntilListed);
-  cluster.Revoke("shop-0");
-  cluster.RunFor(100);
-  cluster.Add("new");
-  const std::uint64_t until_served = cluster.AwaitBinding("new");
-  Expect(cluster.AwaitRevocation("shop-0") > 2 * until_served);
-}
-
-void ARevocationPassesTheBacklogOfASecondEdit() {
-  Tenants cluster(/*older=*/0);
-  for (const char* ns : {"shop-0", "shop-1"}) {
-    cluster.Edit(kSlowWriteMilliseconds);
-    cluster.Revoke(ns);
-    cluster.AwaitRevocation(ns);
-    Expect(cluster.OutdatedTenants() > kTenants / 2);
-  }
-}
-
-// The guest's binding is in another Namespace, so its deletion is no revocation.
-void ARevocationHurriesASearchThatAnotherDeletionHasStarted() {
-  Tenants cluster(/*older=*/10);
-  cluster.Add("guest", "shop-0");
-  cluster.RunFor(kUntilListed);
-  cluster.Edit(kSlowWriteMilliseconds);
-  cluster.Revoke("guest");
-  cluster.RunFor(kSlowWriteMilliseconds);
-  cluster.Revoke("shop-1");
-  cluster.AwaitRevocation("shop-1");
-  Expect(cluster.OutdatedTenants() > kTenants / 4);
+void ARevocationAndANewTenantPassABacklog(PromiseCluster& c) {
+  Tenants tenants(c);
+  tenants.Edit("second", kSlowWrite);
+  Expect(tenants.Revokes("shop-70", kLoneRevocation));
+  tenants.Add("new");
+  Expect(c.RunUntil([&c] { return c.Has(Tenants::Binding().Key("new")); }));
+  Expect(tenants.CountOutdated() > kTenants / 2);
+  tenants.Edit("third", kSlowWrite);
+  Expect(tenants.Revokes("shop-71", kUntilListed) && tenants.CountOutdated() > kTenants / 2);
 }
 
 // The controllers throttle a Namespace whose objects they have to repair again and again.
-void AThrottledRevocationPassesTheBacklog() {
-  Tenants cluster(/*older=*/0);
+void AThrottledRevocationPassesABacklog(PromiseCluster& c) {
+  Tenants tenants(c);
   for (int repairs = 0; repairs < 25; ++repairs) {
-    cluster.Delete("configmaps/shop-0/deny");
-    cluster.RunFor(200);
+    c.Delete("configmaps/shop-0/shop-0");
+    c.RunFor(200);
   }
-  cluster.RunFor(kUntilListed / 2);
-  cluster.Edit(2 * kSlowWriteMilliseconds);
-  cluster.RunFor(2 * kSlowWriteMilliseconds);
-  cluster.Revoke("shop-0");
-  cluster.AwaitRevocation("shop-0");
-  Expect(cluster.OutdatedTenants() > kTenants / 4);
+  c.RunFor(kStep);
+  tenants.Edit("second", 2 * kSlowWrite);
+  c.RunFor(2 * kSlowWrite);
+  Expect(tenants.Revokes("shop-0", kUntilListed) && tenants.CountOutdated() > kTenants / 4);
+}
+
+void AHangingWebhookDelaysNoRevocation(PromiseCluster& c) {
+  Tenants tenants(c);
+  tenants.Edit("second", 30'000);
+  Expect(tenants.Revokes("shop-0", kLoneRevocation));
+  Expect(tenants.Revokes("shop-70", kUntilListed));
+}
+
+void AHangingWebhookDelaysNoOtherRulesDeletion(PromiseCluster& c) {
+  c.Apply({{kBinding, kClaim}});
+  c.Apply({.name = "slow", .triggers = {"Job"}});
+  c.AddTrigger("a");
+  c.DelayWritesOf("ConfigMap", 30'000);
+  c.Add(Trigger{.kind = "Job"});
+  Expect(c.CountWrites() == 2);
+  c.Delete(Trigger{}.Key());
+  c.RunFor(kLoneRevocation);
+  Expect(!c.Has(kBinding.Key()) && !c.Has(kClaim.Key()));
+}
+
+void ABrokenWatchDelaysTheEndOfAccessByAtMostAMinute(PromiseCluster& c) {
+  c.Apply({{kBinding}});
+  c.AddTrigger("a");
+  c.ThrottleLists("deployments", 3 * kMinute);
+  c.ExpireHistory();
+  c.RunFor(1000);
+  c.Delete(Trigger{}.Key());
+  c.Edit(kBinding.Key(), R"({"metadata":{"labels":{"edited":"yes"}}})");
+  Expect(c.RunUntil([&c] { return !c.Has(kBinding.Key()); }, kMinute - kStep));
 }
 
 }  // namespace
 
 void RunOrderExamples() {
-  ASearchForHeirsDelaysNoNewTenant();
-  ARevocationPassesTheBacklogOfASecondEdit();
-  ARevocationHurriesASearchThatAnotherDeletionHasStarted();
-  AThrottledRevocationPassesTheBacklog();
+  Try<ARevocationAndANewTenantPassABacklog>(ClusterWide());
+  Try<AThrottledRevocationPassesABacklog>(Classic());
+  Try<AHangingWebhookDelaysNoRevocation>(ClusterWide());
+  Try<AHangingWebhookDelaysNoOtherRulesDeletion>(ClusterWide());
+  Try<ABrokenWatchDelaysTheEndOfAccessByAtMostAMinute>(ClusterWide());
 }
 
 }  // namespace portcullis::simulation

@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "example.h"
-#include "model.h"
 
 namespace portcullis::simulation {
 namespace {
@@ -179,11 +178,11 @@ void ASynchronizedRuleDeletesWithoutTheSkippedRequests() {
 }  // namespace
 
 void RunRecordingExamples() {
-  SkippedRequestsAreNotRecorded();
-  ARuleThatReadsTheRequesterRecordsSkippedChanges();
-  ARuleRunsIfALookupMakesItsPreconditionsTrue();
-  ARuleRunsIfItsPreconditionsBecomeTrue();
-  ASynchronizedRuleDeletesWithoutTheSkippedRequests();
+  Run<SkippedRequestsAreNotRecorded>();
+  Run<ARuleThatReadsTheRequesterRecordsSkippedChanges>();
+  Run<ARuleRunsIfALookupMakesItsPreconditionsTrue>();
+  Run<ARuleRunsIfItsPreconditionsBecomeTrue>();
+  Run<ASynchronizedRuleDeletesWithoutTheSkippedRequests>();
 }
 
 }  // namespace portcullis::simulation

@@ -1,5 +1,5 @@
-// A rule binds the user who has written a Deployment. Whatever happens to the requests on their way
-// through the journal, the binding must name the right user, and never go back to an earlier one.
+// The requester is whoever first made the trigger match. Whatever happens to the requests on their
+// way through the journal, a binding for the requester must never name another user.
 
 #include <cstddef>
 #include <cstdint>
@@ -8,40 +8,31 @@
 #include <vector>
 
 #include "background/triggers/journal/journal.h"
-#include "change_history.h"
-#include "example.h"
-#include "model.h"
-#include "team_cluster.h"
+#include "promise_cluster.h"
 
 namespace portcullis::simulation {
 namespace {
 
-using Policy = ChangeActor::Policy;
+Policy OwnerPolicy(std::string_view operations = {}, std::string_view name = "p") {
+  return {.objects = {kBinding.With("<user>")}, .name = name, .operations = operations};
+}
 
-constexpr const char* kBindingOfAnn = "rolebindings/team-0/editor-ann";
-
-std::string_view BoundEditor(Cluster& c) { return BoundUser(c.server().Find(kBindingOfAnn)); }
-
-// Returns the user that the binding names now, and each one that it has named after `time`.
-Names EditorsSince(Cluster& c, std::uint64_t time) {
-  Names out = {std::string(BoundEditor(c))};
+// Returns each user that a binding has named since `time`, or names now.
+Names UsersSince(PromiseCluster& c, std::uint64_t time = 0) {
+  Names out = c.BoundUsers();
   for (const Write& write : c.server().log()) {
-    if (write.time > time && write.Key() == kBindingOfAnn) out.emplace(BoundUser(write.after));
+    if (write.time > time && write.after.StringAt("kind") == "RoleBinding")
+      out.insert(ValueIn(write.after));
   }
   return out;
 }
 
 // Returns as soon as the API server has stored the update.
-void SendUpdateOfBob(Cluster& c) {
-  c.Patch("deployments/team-0/ann", R"({"metadata":{"labels":{"a":"b"}}})", {}, "bob");
+void SendUpdateOfBob(PromiseCluster& c) {
+  c.Patch(Trigger{}.Key(), R"({"metadata":{"labels":{"v":"of-bob"}}})", {}, "bob");
 }
 
-void RunUntilBobIsBound(Cluster& c) {
-  const std::uint64_t end = c.now() + kUntilListed;
-  while (BoundEditor(c) != "bob" && c.now() < end) c.RunFor(1);
-}
-
-void KillReplicas(Cluster& c) {
+void KillReplicas(PromiseCluster& c) {
   for (int replica = 0; replica < Cluster::kReplicas; ++replica)
     c.Stop(replica, /*is_graceful=*/false);
 }
@@ -53,63 +44,197 @@ struct PastRecord {
   std::string json;
 };
 
-std::vector<PastRecord> PastRecordsOf(Cluster& c) {
+std::vector<PastRecord> PastRecordsOf(PromiseCluster& c) {
   std::vector<PastRecord> out;
-  for (const std::size_t shard : background::kRequestShards) {
-    const std::string secret = "secrets/portcullis/portcullis-journal-" + std::to_string(shard);
-    for (const Write& write : c.server().log()) {
-      if (write.Key() != secret) continue;
+  for (const Write& write : c.server().log()) {
+    for (const std::size_t shard : background::kRequestShards) {
+      if (write.Key() != "secrets/portcullis/portcullis-journal-" + std::to_string(shard)) continue;
       for (const auto& [key, value] : MapAt(write.after, "data").as_map())
-        out.push_back({secret, std::string(key.as_string()), Unpacked(value.as_string())});
+        out.push_back({write.Key(), std::string(key.as_string()), Unpacked(value.as_string())});
     }
   }
   return out;
 }
 
 // The record gets another key, because the leader ignores one that it has already removed.
-void WriteRecord(Cluster& c, const PastRecord& record) {
-  const std::string patch =
-      Fill(R"({"data":{"%1":"%2"}})", {record.key + "0", background::PackEntry(record.json)});
-  Expect(c.Patch(record.secret, patch, {}, std::string(kControllersUser)).ok());
+void WriteRecord(PromiseCluster& c, const PastRecord& record) {
+  c.Edit(record.secret,
+         Fill(R"({"data":{"%1":"%2"}})", {record.key + "0", background::PackEntry(record.json)}),
+         std::string(kControllersUser));
 }
 
-void ACrashDoesNotBringBackAnEarlierUser(std::uint64_t seed) {
-  TeamCluster c(seed);
-  c.Apply({"editors", {"editor"}});
-  c.Deploy("ann");
+void TheCreatorStaysTheRequester(PromiseCluster& c) {
+  c.Apply(OwnerPolicy());
+  c.AddTrigger("a", "ann");
+  c.Label("a", "v", "second", "bob");
+  c.Restart();
+  c.SetValue(kBinding, "eve");
+  const std::uint64_t edited = c.now();
+  c.Remove(kBinding.Key());
+  c.Apply(OwnerPolicy({}, "renamed"));
+  c.RemovePolicy();
+  c.Label("a", "v", "third", "bob");
+  c.Restart();
+  c.Remove(kBinding.Key());
+  Expect(c.Has(kBinding.Key()) && UsersSince(c, edited) == Names{"ann"});
+}
+
+void WhoeverFirstMakesATriggerMatchIsTheRequester(PromiseCluster& c) {
+  c.Apply(OwnerPolicy());
+  c.Add(Trigger{.labels = R"("on":null)"}, "ann");
+  c.Label("a", "on", "yes", "bob");
+  c.Label("a", "v", "second", "carl");
+  c.Rest();
+  Expect(UsersSince(c) == Names{"bob"});
+}
+
+void WhoeverLabelsAnOlderTriggerDoesNotBecomeItsOwner(PromiseCluster& c) {
+  c.AddTrigger("a", "ann");
+  c.Apply(OwnerPolicy());
+  c.Label("a", "v", "second", "bob");
+  c.AddTrigger("b", "carl");
+  c.Rest();
+  Expect(UsersSince(c) == Names{"carl"});
+}
+
+void TheCreatorIsBoundAfterACrashOfAllReplicas(PromiseCluster& c) {
+  c.Apply(OwnerPolicy());
+  c.Create(Trigger{}.Json(), "ann");
   SendUpdateOfBob(c);
-  RunUntilBobIsBound(c);
-  const std::uint64_t crash = c.now();
-  PlayFault(c, kCrash);
-  PlayFault(c, kErrors);  // so that the request can come after the first pass over the triggers
-  c.RunFor(3 * kResyncPeriod);
-  Expect(EditorsSince(c, crash) == Names{"bob"});
+  KillReplicas(c);
+  c.StartReplicas();
+  c.Rest();
+  Expect(UsersSince(c) == Names{"ann"});
 }
 
-// A replica that could not reach the journal writes its records once a later request has run.
-void ALateRecordDoesNotBringBackAnEarlierUser(bool is_cel, Action fault) {
-  TeamCluster c(1);
-  c.Apply({"editors", {"editor"}, is_cel});
-  c.Deploy("ann");
-  c.Update("ann", "carl");
-  const std::vector<PastRecord> records = PastRecordsOf(c);
-  Expect(records.size() == 2);
-  c.Update("ann", "bob");
-  PlayFault(c, fault);
+void ARequestForAnEarlierObjectOfThatNameBindsNobody(PromiseCluster& c) {
+  c.Apply(OwnerPolicy());
+  c.SetPaused(true);
+  c.Create(Trigger{}.Json(), kRejectedUser);
+  c.AddTrigger("a", "ann");
+  c.RemoveTrigger("a");
+  c.AddTrigger("a", "bob");
+  c.SetPaused(false);
+  c.Rest();
+  Expect(UsersSince(c) == Names{"bob"});
+}
+
+void ObjectsOfAnUnknownRequesterStayUnchangedWhileTheTriggerMatches(PromiseCluster& c) {
+  c.Apply(OwnerPolicy());
+  for (const std::string_view name : {"a", "b", "c"}) c.AddTrigger(name, std::string(name));
+  c.LoseJournal();
+  c.Lead();
+  c.Label("a", "v", "second", "bob");
+  c.Apply(OwnerPolicy({}, "renamed"));
+  c.RemovePolicy();
+  c.Rest();
+  Expect(UsersSince(c) == Names{"a", "b", "c"} && c.BoundUsers().size() == 3);
+  Expect(c.IsListed(kBinding.Key()));
+  c.Label("b", "on", "");
+  c.RemoveTrigger("c");
+  c.Rest();
+  Expect(c.BoundUsers() == Names{"a"});
+}
+
+void SharedDataStaysForATriggerWhoseRequestIsUnknown(PromiseCluster& c) {
+  const Policy policy{{kClaim.Named("shared").With("<user>"), kConfigMap.Named("shared").With("<user>")}};
+  c.Apply(policy);
+  for (const std::string_view name : {"a", "b"}) c.AddTrigger(name);
+  const Names before = c.Identities(policy.objects);
+  c.LoseJournal();
+  c.Lead();
+  c.AddTrigger("visitor", "bob");
+  c.Restart();
+  for (const std::string_view name : {"a", "visitor"}) c.RemoveTrigger(name);
+  c.Rest();
+  Expect(c.Identities(policy.objects) == before);
+  c.RemoveTrigger("b");
+  c.Rest();
+  Expect(!c.Has(kClaim.Key("shared")));
+}
+
+// The rule that the new policy replaces has recorded no request, because it read none.
+void AnObjectStaysIfItsSuccessorLacksTheRequest(PromiseCluster& c) {
+  c.Apply({{kConfigMap, kDatabase}});
+  c.AddTrigger("a");
+  c.Apply({.objects = {kConfigMap.With("<user>")}, .name = "next"});
+  c.RemovePolicy();
+  c.Rest();
+  Expect(c.ValueOf(kConfigMap.Key()) == "made" && c.IsListed(kConfigMap.Key()));
+  Expect(!c.Has(kDatabase.Key()));
+}
+
+void AnUnrelatedRuleInheritsNoRequest(PromiseCluster& c) {
+  c.Apply(OwnerPolicy());
+  c.AddTrigger("a", "ann");
+  c.Apply({.objects = {kBinding.Named("admin-<name>").With("<user>")}, .name = "next"});
+  c.AddTrigger("b", "bob");
+  c.RemovePolicy();
+  c.Restart();
+  c.Rest();
+  Expect(c.BoundUsers() == Names{"bob"});
+}
+
+void ABindingOfAFailingRunFollowsARenamedPolicy(PromiseCluster& c) {
+  Policy policy{.objects = {kPassword, kBinding.With("<user>")}, .operations = kCreateOnly};
+  c.Apply(policy);
+  c.RefuseWritesOf("Secret");
+  c.AddTrigger("a", "ann");
+  c.RemovePolicy({}, 1000);
+  c.Refuse({});
+  policy.name = "next";
+  c.Apply(policy, kResyncPeriod);
+  Expect(PolicyOf(c.Find(kBinding.Key())) == "next" && UsersSince(c) == Names{"ann"});
+}
+
+// A rejected request stays in the journal for 40 seconds.
+void ARejectedRequestDelaysNoDeletion(PromiseCluster& c) {
+  c.Apply({{kClaim.Named("shared").With("<user>")}});
+  c.AddTrigger("a");
+  c.Create(Trigger{"rejected"}.Json(), kRejectedUser);
+  c.RunFor(kGracePeriod);
+  c.RemoveTrigger("a");
+  Expect(c.WritesOf(kClaim.Key("shared")) != 0 && c.GoesAtOnce(kClaim.Key("shared")));
+}
+
+// In the remaining examples, the rule matches only UPDATE, so it follows its last request.
+
+void ACrashDoesNotBringBackAnEarlierUser(PromiseCluster& c) {
+  c.Apply(OwnerPolicy(kUpdateOnly));
+  c.AddTrigger("a");
+  c.Label("a", "v", "second", "ann");
+  SendUpdateOfBob(c);
+  Expect(c.RunUntil([&c] { return c.BoundUsers() == Names{"bob"}; }));
+  const std::uint64_t crash = c.now();
+  c.Interrupt(Interruption::kCrash);
+  c.Disturb({.errors = 20});  // so that the request can come after the first pass over the triggers
+  c.Rest();
+  Expect(UsersSince(c, crash) == Names{"bob"});
+}
+
+// A replica that could not reach the journal writes its record once a later request has run.
+void ALateRecordDoesNotBringBackAnEarlierUser(PromiseCluster& c, Interruption interruption) {
+  c.Apply(OwnerPolicy(kUpdateOnly));
+  c.AddTrigger("a");
+  c.Label("a", "v", "second", "carl");
+  const PastRecord record = PastRecordsOf(c).back();
+  c.Label("a", "v", "third", "bob");
+  c.RunFor(kResyncPeriod);
+  c.Interrupt(interruption);
   const std::uint64_t late = c.now();
-  for (const PastRecord& record : records) WriteRecord(c, record);
-  c.RunFor(3 * kResyncPeriod);
-  Expect(EditorsSince(c, late) == Names{"bob"} && c.Listed().empty());
-  c.Update("ann", "dora");
-  Expect(BoundEditor(c) == "dora");
+  WriteRecord(c, record);
+  c.Rest();
+  Expect(UsersSince(c, late) == Names{"bob"} && c.Failed().empty());
+  c.Label("a", "v", "fourth", "dora");
+  Expect(c.BoundUsers() == Names{"dora"});
 }
 
 // A webhook that cannot read the trigger records a stranger's copy of an update as it comes.
-void AnInventedVersionDoesNotStopLaterRequests() {
-  TeamCluster c(1);
-  c.Apply({"editors", {"editor"}});
-  c.Deploy("ann");
-  c.Update("ann", "carl");
+void AnInventedVersionDoesNotStopLaterRequests(PromiseCluster& c) {
+  c.Apply(OwnerPolicy(kUpdateOnly));
+  c.AddTrigger("a");
+  c.Label("a", "v", "second", "carl");
+  c.RunFor(kResyncPeriod);
   PastRecord copy = PastRecordsOf(c).back();
   const auto insert_after = [&copy](std::string_view found, std::string_view text) {
     copy.json.insert(copy.json.rfind(found) + found.size(), text);
@@ -117,90 +242,50 @@ void AnInventedVersionDoesNotStopLaterRequests() {
   insert_after(R"("resourceVersion":")", "999999");
   insert_after(R"("username":")", "not-");
   WriteRecord(c, copy);
-  c.RunFor(kUntilListed);
-  Expect(BoundEditor(c) == "not-carl");
-  c.Update("ann", "bob");
-  Expect(BoundEditor(c) == "bob");
+  Expect(c.BoundUsers() == Names{"not-carl"});
+  c.Label("a", "v", "third", "bob");
+  Expect(c.BoundUsers() == Names{"bob"});
 }
 
 // The policy is replaced while no replica runs, and the journal still has Bob's request.
-void AnUnfinishedRequestPassesToTheNewRule(PolicyChange change, bool has_run, Action fault) {
-  TeamCluster c(1);
-  const Policy old{"old", {"editor"}};
-  c.Apply(old);
-  c.Deploy("ann");
-  const std::string uid = UidOf(c.server().Find(kBindingOfAnn));
-  SendUpdateOfBob(c);
-  if (has_run) RunUntilBobIsBound(c);
-  KillReplicas(c);
-  Expect((BoundEditor(c) == "bob") == has_run);
-  const std::uint64_t crash = c.now();
-  const Policy next{change == PolicyChange::kRecreate ? "old" : "new", old.parts,
-                    /*is_cel=*/change == PolicyChange::kConvert};
-  c.Delete(old.Key());
-  c.StartReplicas();
-  while (c.now() < crash + kResyncPeriod && ListedNames(c, BacklogState::kDeleting).empty())
-    c.RunFor(100);
-  PlayFault(c, fault);
-  c.Apply(next);
-  c.RunFor(3 * kResyncPeriod);
-  const Value binding = c.server().Find(kBindingOfAnn);
-  Expect(UidOf(binding) == uid && PolicyOf(binding) == next.name && BoundUser(binding) == "bob");
-  Expect(!has_run || EditorsSince(c, crash) == Names{"bob"});
-  c.Update("ann", "carl");
-  Expect(BoundEditor(c) == "carl" && c.Listed().empty());
-}
-
-void AnUnfinishedRequestCountsOnlyIfTheNewRuleMatchesIt(bool is_cel) {
-  TeamCluster c(1);
-  const Policy old{"old", {"editor"}};
-  c.Apply(old);
-  c.Deploy("ann");
-  SendUpdateOfBob(c);
-  KillReplicas(c);
-  c.Create(
-      Policy{.name = "new", .parts = old.parts, .is_cel = is_cel, .operations = R"(["CREATE"])"}
-          .Json());
-  c.Delete(old.Key());
-  c.StartReplicas();
-  c.RunFor(3 * kResyncPeriod);
-  Expect(PolicyOf(c.server().Find(kBindingOfAnn)) == "new" && EditorsSince(c, 0) == Names{"ann"});
-}
-
-void ABindingOfAFailingRunFollowsARenamedPolicy() {
-  TeamCluster c(1);
-  TeamCluster::Policy policy{.name = "old", .parts = {"password", "owner"}, .is_cel = true};
-  c.Apply(policy);
-  c.Refuse([](const match::AdmissionRequest& request) { return request.kind.kind == "Secret"; });
-  c.Deploy("ann");
-  const std::string binding = "rolebindings/team-0/owner-ann";
-  Expect(PolicyOf(c.server().Find(binding)) == "old");
-  c.Delete(policy.Key());
-  c.RunFor(1000);
-  c.Refuse({});
-  policy.name = "new";
-  c.Apply(policy);
+void AnUnfinishedRequestPassesToTheNewRule(PromiseCluster& c, bool has_run) {
+  c.Apply(OwnerPolicy(kUpdateOnly));
+  c.AddTrigger("a");
+  c.Label("a", "v", "second", "ann");
   c.RunFor(kResyncPeriod);
-  Expect(PolicyOf(c.server().Find(binding)) == "new" &&
-         BoundUser(c.server().Find(binding)) == "ann");
+  const Names before = c.Identities({kBinding});
+  SendUpdateOfBob(c);
+  if (has_run) Expect(c.RunUntil([&c] { return c.BoundUsers() == Names{"bob"}; }));
+  KillReplicas(c);
+  const std::uint64_t crash = c.now();
+  c.RemovePolicy();
+  c.Apply(OwnerPolicy(kUpdateOnly, "next"));
+  c.StartReplicas();
+  c.Rest();
+  Expect(c.Identities({kBinding}) == before && PolicyOf(c.Find(kBinding.Key())) == "next");
+  Expect((has_run ? UsersSince(c, crash) : c.BoundUsers()) == Names{"bob"});
 }
 
 }  // namespace
 
 void RunRequesterExamples() {
-  ABindingOfAFailingRunFollowsARenamedPolicy();
-  AnInventedVersionDoesNotStopLaterRequests();
-  for (std::uint64_t seed = 1; seed <= 8; ++seed) ACrashDoesNotBringBackAnEarlierUser(seed);
-  for (const Action fault : {kHeal, kRestart}) {
-    for (const bool is_cel : {false, true}) ALateRecordDoesNotBringBackAnEarlierUser(is_cel, fault);
-    for (const auto change :
-         {PolicyChange::kRename, PolicyChange::kConvert, PolicyChange::kRecreate}) {
-      for (const bool has_run : {false, true})
-        AnUnfinishedRequestPassesToTheNewRule(change, has_run, fault);
-    }
-  }
-  for (const bool is_cel : {false, true})
-    AnUnfinishedRequestCountsOnlyIfTheNewRuleMatchesIt(is_cel);
+  Try<TheCreatorStaysTheRequester>(Generating());
+  Try<WhoeverFirstMakesATriggerMatchIsTheRequester>(ClusterWide());
+  Try<WhoeverLabelsAnOlderTriggerDoesNotBecomeItsOwner>(ClusterWide());
+  Try<TheCreatorIsBoundAfterACrashOfAllReplicas>(ClusterWide().Seeds(4));
+  Try<ARequestForAnEarlierObjectOfThatNameBindsNobody>(ClusterWide());
+  Try<ObjectsOfAnUnknownRequesterStayUnchangedWhileTheTriggerMatches>(ClusterWide());
+  Try<SharedDataStaysForATriggerWhoseRequestIsUnknown>(ClusterWide());
+  Try<AnObjectStaysIfItsSuccessorLacksTheRequest>(ClusterWide());
+  Try<AnUnrelatedRuleInheritsNoRequest>(ClusterWide());
+  Try<ABindingOfAFailingRunFollowsARenamedPolicy>(ClusterWide());
+  Try<ARejectedRequestDelaysNoDeletion>(ClusterWide());
+  Try<ACrashDoesNotBringBackAnEarlierUser>(Classic().Seeds(8));
+  for (const Interruption interruption : {Interruption::kNone, Interruption::kRestart})
+    Try<ALateRecordDoesNotBringBackAnEarlierUser>(ClusterWide(), interruption);
+  Try<AnInventedVersionDoesNotStopLaterRequests>(Classic());
+  for (const bool has_run : {false, true})
+    Try<AnUnfinishedRequestPassesToTheNewRule>(ClusterWide(), has_run);
 }
 
 }  // namespace portcullis::simulation
