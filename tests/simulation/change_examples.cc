@@ -23,7 +23,8 @@ class Move {
     const Manifest quota{.kind = "ResourceQuota"};
     Policy old{moving};
     if (change == Change::kSplit) old.objects.push_back(quota);
-    if (change == Change::kConvert) next.kind = c.kind().is_cel ? kClusterPolicy : kGeneratingPolicy;
+    if (change == Change::kConvert)
+      next.kind = c.kind().is_cel ? kClusterPolicy : kGeneratingPolicy;
     if (change == Change::kMerge) {
       c.Apply({.objects = {quota}, .name = next.name});
       next.objects.push_back(quota);
@@ -47,8 +48,8 @@ class Move {
 // The seed chooses what happens to the leader between the steps.
 void ObjectsSurviveAChangeOfTheirPolicy(PromiseCluster& c, Change change, bool removes_first) {
   const Manifest lead = kBinding.Named("lead").With("<user>");
-  const std::vector<Manifest> objects = {kConfigMap,           kClaim, kPassword,  kDatabase,
-                                         kBinding.With("<user>"), lead,   kPullSecret};
+  const std::vector<Manifest> objects = {
+      kConfigMap, kClaim, kPassword, kDatabase, kBinding.With("<user>"), lead, kPullSecret};
   Move move(c, change, objects);
   c.AddTrigger("a", "ann");
   c.AddTrigger("b", "bob");

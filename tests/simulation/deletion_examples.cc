@@ -343,7 +343,8 @@ void ADeletedSourceWithdrawsItsClonesButNoClaim(PromiseCluster& c) {
 
 void WhoeverLeavesAListLosesTheBinding(PromiseCluster& c, bool is_looked_up) {
   const std::string_view list = is_looked_up ? "<lookup>" : "<members>";
-  const Manifest login{.kind = "Secret", .content = R"("stringData":{"v":"<random>","at":"<now>"})"};
+  const Manifest login{.kind = "Secret",
+                       .content = R"("stringData":{"v":"<random>","at":"<now>"})"};
   c.SetValue(kLookup, "one.two");
   c.Apply({.objects = {login.ForEach(list), kBinding.ForEach(list).With("<item>")},
            .operations = kCreateOnly});

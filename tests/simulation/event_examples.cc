@@ -72,8 +72,8 @@ void TheObjectOfARuleForDeletionsOutlivesItsTrigger(PromiseCluster& c, bool sync
 }
 
 void ARuleForASubresourceRunsOnceForEachRequest(PromiseCluster& c) {
-  const std::string json = PolicyJson(
-      {.objects = {kConfigMap.Named("by-<user>")}, .operations = kUpdateOnly}, c.kind());
+  const std::string json =
+      PolicyJson({.objects = {kConfigMap.Named("by-<user>")}, .operations = kUpdateOnly}, c.kind());
   c.Add(Replaced(Replaced(json, R"("Deployment")", R"("Deployment/status")"), R"("deployments")",
                  R"("deployments/status")"));
   c.AddTrigger("a");
@@ -88,7 +88,8 @@ void ARuleForASubresourceRunsOnceForEachRequest(PromiseCluster& c) {
 }
 
 void ARuleSeesWhichObjectWasRequested(PromiseCluster& c) {
-  c.Apply({{kConfigMap.Named("by-<request.name>-<request.resource.resource>-<request.kind.group>")}});
+  c.Apply(
+      {{kConfigMap.Named("by-<request.name>-<request.resource.resource>-<request.kind.group>")}});
   c.AddTrigger("a");
   Expect(Marks(c).contains("by-a-deployments-apps"));
 }

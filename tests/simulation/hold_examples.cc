@@ -90,7 +90,8 @@ void HeldAccessFollowsItsNextChange(PromiseCluster& c) {
 }
 
 void EndingAHoldKeepsThePassword(PromiseCluster& c) {
-  c.Apply({{Manifest{.kind = "Secret", .content = R"("stringData":{"v":"<random>","host":"db"})"}}});
+  c.Apply(
+      {{Manifest{.kind = "Secret", .content = R"("stringData":{"v":"<random>","host":"db"})"}}});
   c.AddTrigger("a");
   const Names before = c.Identities({kPassword});
   c.LoseJournal();
@@ -142,7 +143,8 @@ void AnUpgradeChangesNoObjectAndEndsNoHold() {
        {"44ec7724", "51595222", "8c449c8c", "dab00a1f", "a714e34b", "0fccfecf"}) {
     base::Arena arena;
     const std::string path = Fill("tests/data/compatibility/holds-%1.json", {release});
-    const Value recording = *json::Parse(arena.CopyString(*input::ReadWhole({.path = path})), arena);
+    const Value recording =
+        *json::Parse(arena.CopyString(*input::ReadWhole({.path = path})), arena);
     Cluster cluster(1, {.kyverno_compat = true, .start = doc::IntegerAt(recording, {"time"}) + 10},
                     ExampleLog());
     for (const Value& object : doc::Items(recording, "objects")) cluster.server().Load(object);

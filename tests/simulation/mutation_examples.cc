@@ -105,7 +105,8 @@ void AnOrderlyStopRepeatsNoMutation(PromiseCluster& c) {
 // The leader stops before its rule for the requester has begun to follow the triggers.
 void ABriefLeaderRepeatsNoMutation(PromiseCluster& c) {
   AddRestartRule(c);
-  c.Apply({.objects = {kConfigMap.With("<user>")}, .kind = kClusterPolicy, .operations = kCreateOnly});
+  c.Apply(
+      {.objects = {kConfigMap.With("<user>")}, .kind = kClusterPolicy, .operations = kCreateOnly});
   for (std::size_t round = 1; round <= 10; ++round) {
     c.SetPaused(true);
     c.Create(Trigger{}.Json());

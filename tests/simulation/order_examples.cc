@@ -27,7 +27,9 @@ class Tenants {
   }
 
   static Manifest Binding() { return kBinding.In("<name>"); }
-  void Add(const std::string& name) { c_.Create(Trigger{.name = name, .kind = "Namespace"}.Json()); }
+  void Add(const std::string& name) {
+    c_.Create(Trigger{.name = name, .kind = "Namespace"}.Json());
+  }
   // Edits the policy for the ConfigMaps. Each write of one then takes `delay` milliseconds.
   void Edit(std::string_view value, std::uint64_t delay) {
     c_.DelayWritesOf("ConfigMap", delay);

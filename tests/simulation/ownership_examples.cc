@@ -162,7 +162,8 @@ void ARestoredTenantKeepsItsDataAndFollowsAgain(PromiseCluster& c, bool keeps_ma
 }
 
 void ANamespacedPolicyNeitherKeepsNorTakesAClusterWideObject(PromiseCluster& c) {
-  const Policy platform{.objects = {kBinding, kPassword}, .name = "platform", .kind = kClusterPolicy};
+  const Policy platform{
+      .objects = {kBinding, kPassword}, .name = "platform", .kind = kClusterPolicy};
   c.Apply(platform);
   c.AddTrigger("a");
   const Names before = c.Identities({kBinding});
@@ -207,9 +208,10 @@ void ANamespacedPolicyReadsOnlyItsNamespace(PromiseCluster& c) {
        {Read{"1", "namespaces/shop/configmaps/lookup", "'configmaps', 'lookup'"},
         Read{"2", "namespaces/vault/configmaps/private", "'configmaps', 'private'"},
         Read{"3", "namespaces/vault", "'namespaces', 'vault'"}}) {
-    const std::string json = PolicyJson(
-        {.objects = {kConfigMap.Named(number)}, .name = number, .when = {{"<lookup>", "made", false}}},
-        c.kind());
+    const std::string json = PolicyJson({.objects = {kConfigMap.Named(number)},
+                                         .name = number,
+                                         .when = {{"<lookup>", "made", false}}},
+                                        c.kind());
     c.Add(c.kind().is_cel
               ? Replaced(json, "'configmaps', 'lookup').data.v", Fill("%1).metadata.name", {cel}))
               : Replaced(Replaced(json, "found.data.v", "found.metadata.name"),
@@ -218,7 +220,8 @@ void ANamespacedPolicyReadsOnlyItsNamespace(PromiseCluster& c) {
   }
   c.AddTrigger("a");
   c.Rest();
-  Expect(c.CountWrites() == 1 && c.WritesOf(c.kind().mutates ? kLookup.Key() : kConfigMap.Key("1")) == 1);
+  Expect(c.CountWrites() == 1 &&
+         c.WritesOf(c.kind().mutates ? kLookup.Key() : kConfigMap.Key("1")) == 1);
 }
 
 constexpr Trigger kOldTeam{.kind = "Team"};

@@ -42,11 +42,13 @@ void ServeExampleResources(ApiServer& server, const PolicyKind& kind) {
 
 std::string Trigger::Json() const {
   const std::string content = Fill(R"("spec":{%1})", {spec});
-  const std::string plain = Manifest{.kind = kind, .name = name, .ns = ns, .content = content}.Json();
+  const std::string plain =
+      Manifest{.kind = kind, .name = name, .ns = ns, .content = content}.Json();
   base::Arena arena;
   Value object = *json::Parse(plain, arena);
   for (const std::string_view members : {std::string_view(R"("on":"yes","v":"first")"), labels}) {
-    const std::string_view patch = arena.CopyString(Fill(R"({"metadata":{"labels":{%1}}})", {members}));
+    const std::string_view patch =
+        arena.CopyString(Fill(R"({"metadata":{"labels":{%1}}})", {members}));
     object = patch::ApplyMergePatch(arena, object, *json::Parse(patch, arena));
   }
   return json::ToString(object);
@@ -114,7 +116,8 @@ void PromiseCluster::Add(const std::string& json, const std::string& user) {
   Await(Create(json, user));
 }
 
-void PromiseCluster::Edit(const std::string& key, const std::string& json, const std::string& user) {
+void PromiseCluster::Edit(const std::string& key, const std::string& json,
+                          const std::string& user) {
   Await(Patch(key, json, {}, user));
 }
 

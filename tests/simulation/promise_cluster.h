@@ -97,8 +97,8 @@ class PromiseCluster : public Cluster {
   std::string Uid(const std::string& key) { return UidOf(Find(key)); }
   // Returns what Manifest::value stands for, or another key beside it. It is "" if there is none.
   std::string ValueOf(const std::string& key, std::string_view field = "v");
-  // Returns the UID of each object for the trigger, with the value of a Secret. It expects that they
-  // exist.
+  // Returns the UID of each object for the trigger, with the value of a Secret. It expects that
+  // they exist.
   Names Identities(const std::vector<Manifest>& objects, std::string_view trigger = "a");
   // Returns the users that the RoleBindings name.
   Names BoundUsers();

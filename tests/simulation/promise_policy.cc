@@ -50,8 +50,8 @@ std::string ExpressionOf(std::string_view variable, bool is_cel) {
       known != kVariables.end())
     return std::string(is_cel ? known->cel : known->jmespath);
   if (name.starts_with("request.")) return std::string(name);
-  return Fill("%1object.%2%3",
-              {is_cel ? "" : "request.", name.starts_with("spec.") ? "" : "metadata.labels.", name});
+  return Fill("%1object.%2%3", {is_cel ? "" : "request.",
+                                name.starts_with("spec.") ? "" : "metadata.labels.", name});
 }
 
 // Returns the variables of a text, and the literal parts between them.
@@ -115,12 +115,12 @@ std::string SelectorOf(const Policy& policy, std::string_view object_selector) {
 }
 
 std::string ClassicGenerate(const Policy& policy, const Manifest& object) {
-  std::string target =
-      Fill(R"("apiVersion":"%1","kind":"%2","namespace":"%3","name":"%4",%5)",
-           {ResourceOfKind(object.kind).api_version(), object.kind, NamespaceOf(object), object.name,
-            object.source_ns.empty() ? Fill(R"("data":{%1})", {MembersOf(object)})
-                                     : Fill(R"("clone":{"namespace":"%1","name":"%2"})",
-                                            {object.source_ns, SourceOf(object)})});
+  std::string target = Fill(
+      R"("apiVersion":"%1","kind":"%2","namespace":"%3","name":"%4",%5)",
+      {ResourceOfKind(object.kind).api_version(), object.kind, NamespaceOf(object), object.name,
+       object.source_ns.empty() ? Fill(R"("data":{%1})", {MembersOf(object)})
+                                : Fill(R"("clone":{"namespace":"%1","name":"%2"})",
+                                       {object.source_ns, SourceOf(object)})});
   if (!object.list.empty())
     target = Fill(R"x("foreach":[{"list":"split(%1, '.')",%2}])x",
                   {ExpressionOf(object.list, false), target});
@@ -145,11 +145,12 @@ std::string ClassicSpec(const Policy& policy, const PolicyKind& kind) {
             base::Join(policy.triggers, R"(",")")});
   std::map<std::string_view, int> counts;  // a rule keeps its name when one for another kind goes
   const std::string rules = base::Join(policy.objects, ",", [&](const Manifest& object) {
-    std::string body = kind.mutates ? ClassicMutate(policy, object) : ClassicGenerate(policy, object);
+    std::string body =
+        kind.mutates ? ClassicMutate(policy, object) : ClassicGenerate(policy, object);
     if (policy.when)
-      body += Fill(R"(,"preconditions":{"all":[{"key":"%1","operator":"%2","value":"%3"}]})",
-                   {policy.when->text, policy.when->is_equal ? "Equals" : "NotEquals",
-                    policy.when->value});
+      body += Fill(
+          R"(,"preconditions":{"all":[{"key":"%1","operator":"%2","value":"%3"}]})",
+          {policy.when->text, policy.when->is_equal ? "Equals" : "NotEquals", policy.when->value});
     std::vector<std::string_view> context;
     for (const Variable& variable : kVariables) {
       const std::string use = Fill("<%1>", {variable.name});
@@ -172,16 +173,16 @@ std::string CelGenerate(const Manifest& object, const PolicyKind& kind) {
   const background::ApiResource& resource = ResourceOfKind(object.kind);
   base::Arena arena;
   const std::string json = object.Json();
-  const std::string made =
-      object.source_ns.empty()
-          ? CelLiteralOf(*json::Parse(json, arena))
-          : Fill("resource.Get('%1', '%2', %3%4)", {resource.api_version(), resource.plural,
-                                                    argument(object.source_ns),
-                                                    InCel(SourceOf(object))});
-  return Fill(R"x({"expression":"generator.Apply(%1%2)"})x",
-              {argument(NamespaceOf(object)),
-               object.list.empty() ? Fill("[%1]", {made})
-                                   : Fill("%1.split('.').map(item, %2)", {InCel(object.list), made})});
+  const std::string made = object.source_ns.empty()
+                               ? CelLiteralOf(*json::Parse(json, arena))
+                               : Fill("resource.Get('%1', '%2', %3%4)",
+                                      {resource.api_version(), resource.plural,
+                                       argument(object.source_ns), InCel(SourceOf(object))});
+  return Fill(
+      R"x({"expression":"generator.Apply(%1%2)"})x",
+      {argument(NamespaceOf(object)),
+       object.list.empty() ? Fill("[%1]", {made})
+                           : Fill("%1.split('.').map(item, %2)", {InCel(object.list), made})});
 }
 
 std::string CelBody(const Policy& policy, const PolicyKind& kind) {
@@ -210,8 +211,9 @@ std::string CelSpec(const Policy& policy, const PolicyKind& kind) {
                           {SelectorOf(policy, "objectSelector"),
                            base::Join(policy.triggers, ",", resource_rule), CelBody(policy, kind)});
   if (policy.when)
-    spec += Fill(R"(,"matchConditions":[{"name":"when","expression":"%1 %2 '%3'"}])",
-                 {InCel(policy.when->text), policy.when->is_equal ? "==" : "!=", policy.when->value});
+    spec +=
+        Fill(R"(,"matchConditions":[{"name":"when","expression":"%1 %2 '%3'"}])",
+             {InCel(policy.when->text), policy.when->is_equal ? "==" : "!=", policy.when->value});
   if (spec.find("variables.drawn") != std::string::npos)
     spec += Fill(R"(,"variables":[{"name":"drawn","expression":"%1"}])", {InCel("<random>")});
   return Replaced(spec, "SHOP", kind.is_namespaced ? "" : ", 'shop'");
@@ -281,10 +283,10 @@ std::string Manifest::Key(std::string_view trigger) const {
 }
 
 std::string Manifest::Json() const {
-  return Fill(R"({"apiVersion":"%1","kind":"%2","metadata":{"name":"%3"%4},%5})",
-              {ResourceOfKind(kind).api_version(), kind, name,
-               NamespaceOf(*this).empty() ? "" : Fill(R"(,"namespace":"%1")", {ns}),
-               MembersOf(*this)});
+  return Fill(
+      R"({"apiVersion":"%1","kind":"%2","metadata":{"name":"%3"%4},%5})",
+      {ResourceOfKind(kind).api_version(), kind, name,
+       NamespaceOf(*this).empty() ? "" : Fill(R"(,"namespace":"%1")", {ns}), MembersOf(*this)});
 }
 
 std::string PolicyJson(const Policy& policy, const PolicyKind& kind) {
@@ -299,7 +301,8 @@ std::string PolicyWithSpec(std::string_view name, const PolicyKind& kind, std::s
 
 std::string Replaced(std::string_view text, std::string_view from, std::string_view to) {
   std::string out(text);
-  for (std::size_t at = out.find(from); at != std::string::npos; at = out.find(from, at + to.size()))
+  for (std::size_t at = out.find(from); at != std::string::npos;
+       at = out.find(from, at + to.size()))
     out.replace(at, from.size(), to);
   return out;
 }

@@ -49,7 +49,8 @@ struct Manifest {
   std::string_view value = "made";
   std::string_view ns = "shop";   // it is ignored for a cluster-scoped kind
   std::string_view content = {};  // JSON members that replace those for `value`
-  // If `source_ns` is set, the rule clones the object `source` there, or else the one called `name`.
+  // If `source_ns` is set, the rule clones the object `source` there, or else the one called
+  // `name`.
   std::string_view source_ns = {};
   std::string_view source = {};
   // If it is set, this variable is split at each dot, and each part is the <item> of one object.

@@ -137,7 +137,8 @@ void ObjectsOfAnUnknownRequesterStayUnchangedWhileTheTriggerMatches(PromiseClust
 }
 
 void SharedDataStaysForATriggerWhoseRequestIsUnknown(PromiseCluster& c) {
-  const Policy policy{{kClaim.Named("shared").With("<user>"), kConfigMap.Named("shared").With("<user>")}};
+  const Policy policy{
+      {kClaim.Named("shared").With("<user>"), kConfigMap.Named("shared").With("<user>")}};
   c.Apply(policy);
   for (const std::string_view name : {"a", "b"}) c.AddTrigger(name);
   const Names before = c.Identities(policy.objects);

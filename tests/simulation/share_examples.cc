@@ -33,7 +33,8 @@ class SharedData {
 
   bool IsKept() { return c_.Identities(objects_) == first_; }
   bool GoesAtOnce() {
-    return std::ranges::all_of(objects_, [this](const Manifest& one) { return c_.GoesAtOnce(one.Key()); });
+    return std::ranges::all_of(objects_,
+                               [this](const Manifest& one) { return c_.GoesAtOnce(one.Key()); });
   }
 
  private:

@@ -44,7 +44,8 @@ void APasswordStaysWhileTheKeysBesideItFollow(PromiseCluster& c) {
   for (const bool is_on : {false, true})
     c.Apply({.objects = {kPassword}, .synchronizes = is_on, .reaches_existing = is_on});
   c.Rest();
-  Expect(c.Identities({kPassword}) == before && HasAnnotation(c.Find(key), "portcullis/random-keys"));
+  Expect(c.Identities({kPassword}) == before &&
+         HasAnnotation(c.Find(key), "portcullis/random-keys"));
 }
 
 void APasswordSurvivesAnyEditOfItsRule(PromiseCluster& c) {
