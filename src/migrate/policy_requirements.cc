@@ -8,7 +8,7 @@
 
 #include "analysis/analysis.h"
 #include "analysis/random_values.h"
-#include "mistakes/replaced_values.h"
+#include "mistakes/background_rules.h"
 
 namespace portcullis::migrate {
 namespace {

@@ -26,7 +26,7 @@
 #include "mistakes/matched_objects.h"
 #include "mistakes/null_objects.h"
 #include "mistakes/replaced_false.h"
-#include "mistakes/replaced_values.h"
+#include "mistakes/background_rules.h"
 #include "mistakes/undefined_names.h"
 #include "model/field_names.h"
 #include "pattern/anchor.h"

@@ -7,7 +7,7 @@
 #include "background/catalog.h"
 #include "doc/accessors.h"
 #include "mistakes/debug_containers.h"
-#include "mistakes/replaced_values.h"
+#include "mistakes/background_rules.h"
 #include "mistakes/subresource_selectors.h"
 #include "model/exception.h"
 #include "server/wrong_kinds.h"

@@ -15,7 +15,7 @@
 #include "cli/commands/commands.h"
 #include "cli/commands/diff_side.h"
 #include "doc/accessors.h"
-#include "mistakes/replaced_values.h"
+#include "mistakes/background_rules.h"
 #include "report/findings.h"
 #include "report/output.h"
 #include "search/controller_settings.h"

@@ -1,4 +1,4 @@
-#include "mistakes/replaced_values.h"
+#include "mistakes/background_rules.h"
 
 #include <algorithm>
 #include <string>

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_MISTAKES_REPLACED_VALUES_H_
-#define PORTCULLIS_MISTAKES_REPLACED_VALUES_H_
+#ifndef PORTCULLIS_MISTAKES_BACKGROUND_RULES_H_
+#define PORTCULLIS_MISTAKES_BACKGROUND_RULES_H_
 
 // Finds out when a rule would replace a password, or act for another user than its author expects
 // (docs/controllers.md, "Claims and passwords", and docs/callers.md). The warnings have a path and
@@ -34,4 +34,4 @@ std::vector<base::Error> FindValuesReplacedByEdit(const doc::Value& before,
 
 }  // namespace portcullis::mistakes
 
-#endif  // PORTCULLIS_MISTAKES_REPLACED_VALUES_H_
+#endif  // PORTCULLIS_MISTAKES_BACKGROUND_RULES_H_
