@@ -91,8 +91,18 @@ std::string MayLabelExpression(bool namespaced) {
           "policy.check('update').allowed()");
 }
 
-// Returns the match condition that selects a write of protected labels by a requester who may not
-// write them.
+// Returns CEL that is true if the request adds or changes the annotation that lists random keys.
+std::string SetsRandomKeysExpression() {
+  const auto keys_of = [](const std::string& object) {
+    return object + ".metadata.?annotations.orValue({})[?'" + std::string(kRandomKeysAnnotation) +
+           "'].orValue('')";
+  };
+  return "!(" + keys_of("object") + " in ['', oldObject == null ? '' : " + keys_of("oldObject") +
+         "])";
+}
+
+// Returns the match condition that selects a write of protected labels, or of the protected
+// annotation beside them, by a requester who may not write them.
 std::string ForbiddenLabelsCondition(const LabelProtection& protection, std::string_view account,
                                      const KindsByRule& kinds, bool namespaced) {
   std::set<std::string> users = protection.trusted_users;
@@ -107,7 +117,8 @@ std::string ForbiddenLabelsCondition(const LabelProtection& protection, std::str
   const std::string is_changed =
       "(rule != " + RuleKeyExpression("old", namespaced) +
       " || now.exists(k, k.startsWith('generate.kyverno.io/') && "
-      "k != 'generate.kyverno.io/clone-source' && !(k in old && old[k] == now[k])))";
+      "k != 'generate.kyverno.io/clone-source' && !(k in old && old[k] == now[k])) || " +
+      SetsRandomKeysExpression() + ")";
   std::string out = WithCelVariable(
       "kinds", RuleKindsExpression(kinds),
       "('*' in kinds || request.kind.kind in kinds) && !" + MayLabelExpression(namespaced));

@@ -2,7 +2,8 @@
 #define PORTCULLIS_WEBHOOKS_LABEL_PROTECTION_H_
 
 // Plans the webhooks that keep users from writing the labels by which a generate rule recognises
-// its objects (docs/reference/controller-reference/labels.md).
+// its objects, and the annotation that lists a Secret's random keys
+// (docs/reference/controller-reference/labels.md).
 //
 // Their match condition selects only the requests that are to be denied, and the server supplies
 // the message. So they fail closed, and yet an outage blocks nothing else. The functions are pure.
@@ -15,6 +16,10 @@
 #include "match/request.h"
 
 namespace portcullis::webhooks {
+
+// The controllers keep the listed keys of a Secret, and treat the Secret as data. A user who could
+// write this annotation could therefore keep an edit, or a Secret that no rule wants.
+inline constexpr std::string_view kRandomKeysAnnotation = "portcullis/random-keys";
 
 // A generate rule, or a whole GeneratingPolicy.
 struct LabelledRule {
