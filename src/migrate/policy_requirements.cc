@@ -7,7 +7,6 @@
 #include <cstddef>
 
 #include "analysis/analysis.h"
-#include "analysis/random_values.h"
 #include "mistakes/background_rules.h"
 
 namespace portcullis::migrate {
@@ -134,18 +133,13 @@ base::Result<std::vector<std::string>> MissingTriggerReads(const Survey& survey,
 }
 
 void FindRequesterWarnings(const Survey& survey, Findings& findings) {
+  if (PlansClientCa(survey)) return;
   for (const background::TriggerRule& trigger : survey.catalog().rules()) {
     if (!trigger.IsEnabled(survey.controllers)) continue;
     for (const analysis::Rule& rule : analysis::RulesOf(survey.DocumentOf(*trigger.policy))) {
       if (rule.name != trigger.name) continue;
-      std::vector<base::Error> warnings;
-      if (!PlansClientCa(survey))
-        warnings = mistakes::FindRequesterRisks(rule, trigger.CanGenerateRbac(),
-                                                survey.kyverno.IgnoresFailures());
-      if (const auto replaced = mistakes::FindValueReplacedByUpdates(rule);
-          replaced && analysis::GeneratesRequester(rule))
-        warnings.push_back(*replaced);
-      for (const base::Error& one : warnings)
+      for (const base::Error& one : mistakes::FindRequesterRisks(rule, trigger.CanGenerateRbac(),
+                                                                 survey.kyverno.IgnoresFailures()))
         findings.Note("requester", trigger.policy->Describe(),
                       one.path + ": " + one.message + " (" + one.hint + ")");
     }

@@ -20,13 +20,13 @@
 #include "guide/untyped_items.h"
 #include "json/json.h"
 #include "match/match_resources.h"
+#include "mistakes/background_rules.h"
 #include "mistakes/cron_weekday.h"
 #include "mistakes/debug_containers.h"
 #include "mistakes/look_up_arguments.h"
 #include "mistakes/matched_objects.h"
 #include "mistakes/null_objects.h"
 #include "mistakes/replaced_false.h"
-#include "mistakes/background_rules.h"
 #include "mistakes/undefined_names.h"
 #include "model/field_names.h"
 #include "pattern/anchor.h"
@@ -588,7 +588,7 @@ std::vector<base::Error> FindMistakes(const input::Document& policy,
     finder.CelPolicy(*spec, *kind);
   }
   std::vector<base::Error> out = finder.Take();
-  for (base::Error& warning : FindValuesReplacedByUpdates(policy.root)) {
+  for (base::Error& warning : FindTimesInNames(policy.root)) {
     warning.span = world::LocateError(policy, warning);
     out.push_back(std::move(warning));
   }

@@ -6,8 +6,8 @@
 
 #include "background/catalog.h"
 #include "doc/accessors.h"
-#include "mistakes/debug_containers.h"
 #include "mistakes/background_rules.h"
+#include "mistakes/debug_containers.h"
 #include "mistakes/subresource_selectors.h"
 #include "model/exception.h"
 #include "server/wrong_kinds.h"
@@ -127,7 +127,7 @@ std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generati
   }
   if (const auto gap = mistakes::FindUnseenDebugContainers(policy))
     out.push_back(WarningOfMistake(*gap));
-  for (const base::Error& one : mistakes::FindValuesReplacedByUpdates(policy))
+  for (const base::Error& one : mistakes::FindTimesInNames(policy))
     out.push_back(WarningOfMistake(one));
   if (!settings.tuning.authenticates_reviews)
     AddRequesterRisks(policy, types, settings.ignores_failures, out);
@@ -141,7 +141,7 @@ std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generati
 
 std::vector<std::string> EditWarnings(const doc::Value& before, const doc::Value& after) {
   std::vector<std::string> out;
-  for (const base::Error& one : mistakes::FindValuesReplacedByEdit(before, after))
+  for (const base::Error& one : mistakes::FindValuesKeptByEdit(before, after))
     out.push_back(WarningOfMistake(one));
   return out;
 }

@@ -19,8 +19,8 @@ namespace portcullis::server {
 std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generation& generation,
                                         const PermissionSettings& settings);
 
-// Returns warnings about generated random values that this update of a policy can replace. `before`
-// is null for a new policy.
+// Returns warnings about generated random values that this update of a policy does not change.
+// `before` is null for a new policy.
 std::vector<std::string> EditWarnings(const doc::Value& before, const doc::Value& after);
 
 }  // namespace portcullis::server

@@ -230,21 +230,20 @@ def excepting_classic(value):
     return build
 
 
-def generating_classic(value, operations="[CREATE]", wanted=None):
-    """The rule puts `value` into a ConfigMap. With `wanted`, it does so only for that value."""
+def generating_classic(value, wanted):
+    """The rule puts `value` into a ConfigMap, if it equals `wanted`."""
     variable = "{{ " + value + " }}"
     target = {"apiVersion": "v1", "kind": "ConfigMap", "name": "made", "namespace": "default", "synchronize": True}
     policy = classic("p", "Widget", generate=target | {"data": {"data": {"value": "is " + variable}}})
-    if wanted is not None:
-        put(policy, "spec/rules/0/preconditions/all", [{"key": variable, "operator": "Equals", "value": wanted}])
-    return [put(policy, "spec/rules/0/match/any/0/resources/operations", yaml.safe_load(operations))]
+    put(policy, "spec/rules/0/preconditions/all", [{"key": variable, "operator": "Equals", "value": wanted}])
+    return [put(policy, "spec/rules/0/match/any/0/resources/operations", ["CREATE"])]
 
 
-def generating_cel(value, operations="[CREATE]"):
+def generating_cel(value):
     made = f"{{'apiVersion': dyn('v1'), 'kind': dyn('ConfigMap'), 'metadata': dyn({{'name': 'made'}}), 'data': dyn({{'value': {value}}})}}"
     spec = {
         "evaluation": {"synchronize": {"enabled": True}},
-        "matchConstraints": {"resourceRules": [PODS | {"operations": yaml.safe_load(operations)}]},
+        "matchConstraints": {"resourceRules": [PODS | {"operations": ["CREATE"]}]},
         "generate": [{"expression": f"generator.Apply('default', [{made}])"}],
     }
     return [obj("policies.kyverno.io/v1", "GeneratingPolicy", "p", spec=spec)]
@@ -304,7 +303,6 @@ SECOND_TTY = having(
 TEAM_TEMPLATE = "{{ " + LABELS + "team || '' }}"
 PLAIN_READ = Edit("by a plain `(.*)` inside a longer string", new=r"team-\1", fill={"KEY": "team"})
 POD_METADATA = "{portcullis/pod-metadata: 'true'}"
-ONLY_CREATE = Edit("set `operations: (.*?)`")
 ACCOUNT = {
     "apiCall": {"urlPath": "/api/v1/namespaces/default/serviceaccounts/{{ request.object.spec.serviceAccountName }}"}
 }
@@ -495,8 +493,6 @@ TABLE = {
     "template: default": Row(lambda text: with_templates(text, team=TEAM_TEMPLATE), "team-{{ found.data.team || '' }}", [PLAIN_READ], TEAM("x"), NOT_X),
     "template: absent template": Row(lambda text: with_templates("team-{{ found.data.team }}", **{text: TEAM_TEMPLATE}), "other", [Edit("add `(.*?)` to the ConfigMap")], TEAM("x"), NOT_X),
     # Generate rules.
-    "generate: random value": Row(lambda text: generating_classic("random('[a-z]{8}')", text), "[CREATE, UPDATE]", [ONLY_CREATE], updating(widget(), SETTING(1)), SETTING(MISSING), generates=True),
-    "generate: requester in CEL": Row(lambda text: generating_cel("request.userInfo.username", text), "[CREATE, UPDATE]", [ONLY_CREATE], updating(pod(), TEAM("a")), BARE, generates=True),
     "generate: absent field": Row(lambda text: generating_classic(text, wanted=False), "request.object.spec.setting", [DEFAULT], SETTING(True, MISSING, None, 0, ""), SETTING(False), generates=True),
     "generate: default true": Row(lambda text: generating_classic(text, wanted=True), "request.object.spec.setting || `true`", [KEEP_FALSE], SETTING(False, 0, ""), SETTING(True, MISSING, None), generates=True),
     "generate: absent label in CEL": Row(generating_cel, "object.metadata.labels.team", [or_value(None, "''")], [], NOT_X, generates=True),

@@ -1,11 +1,12 @@
-"""`check`, `diff` and `convert` say when a generate rule would replace a password or a user."""
+"""`check`, `diff`, `convert` and `migrate check` say what becomes of the objects of a generate rule."""
 
 import json
 
 from scenario import Scenario, classic, obj
 
 RANDOM, USER = "random('[a-z]{16}')", "request.userInfo.username"
-AT_UPDATE, AT_EDIT = "matches UPDATE", "can replace the random values"
+CLOCK, CEL_CLOCK = "time_now_utc()", "string(time.now())"
+KEPT, UNSYNCHRONIZED = "portcullis/overwrite", "as if it lacked `synchronize`"
 
 
 def rule(value, operations=None, synchronize=True, **more):
@@ -38,43 +39,32 @@ def only_if(expression):
 
 
 class GeneratedValues(Scenario):
-    def test_check_warns_of_updates(self):
-        by_context = rule("who", context=[{"name": "who", "variable": {"jmesPath": USER}}])
-        plain = [make(value) for make in (rule, cel) for value in (RANDOM, USER)]
-        for policy in (*plain, by_context, cel(RANDOM, ["*"]), rule("serviceAccountName")):
-            with self.subTest(policy):
-                self.write("p.yaml", policy)
-                self.cli("check p.yaml", 0, AT_UPDATE, "operations: [CREATE]", "p.yaml:")
+    def test_check_warns_of_a_time_in_a_name(self):
+        def named(policy, name):
+            return json.loads(json.dumps(policy).replace('"name": "c"', name).replace("'name': 'c'", name))
 
-    def test_check_says_what_its_advice_does_to_a_password(self):
-        apart, inherited = "in a separate policy", "gets its old password"
-        outside = of_kind("Secret", rule(RANDOM))
-        outside["spec"]["rules"][0]["generate"]["namespace"] = "shared"
-        for policy, hints in (
-            (of_kind("Secret", cel(RANDOM)), [apart]),
-            (outside, [inherited]),
-            (of_kind("Secret", rule(RANDOM)), []),
-            (cel(USER), []),
+        by_context = rule("request.name", context=[{"name": "day", "variable": {"jmesPath": CLOCK}}])
+        for policy, warns in (
+            (named(rule("request.name"), f'"name": "c-{{{{{CLOCK}}}}}"'), True),
+            (named(by_context, '"name": "c-{{day}}"'), True),
+            (named(cel("'a'"), f"'name': 'c-' + {CEL_CLOCK}"), True),
+            (named(rule("request.name", synchronize=False), f'"name": "c-{{{{{CLOCK}}}}}"'), False),
+            (rule(CLOCK), False),
+            (cel(CEL_CLOCK), False),
         ):
             with self.subTest(policy):
                 self.write("p.yaml", policy)
-                self.cli("check p.yaml", 0, AT_UPDATE, *hints)
-                for other in {apart, inherited} - set(hints):
-                    self.cli("check p.yaml", 0, absent=other)
+                if warns:
+                    self.cli("check p.yaml", 0, UNSYNCHRONIZED, "p.yaml:")
+                else:
+                    self.cli("check p.yaml", 0, absent=UNSYNCHRONIZED)
 
-    def test_check_accepts_stable_rules(self):
-        creates = {"all": [{"key": "{{request.operation}}", "operator": "Equals", "value": "CREATE"}]}
-        policies = [
-            rule(RANDOM, preconditions=creates),
-            cel(RANDOM, **only_if("request.operation == 'CREATE'")),
-            cel("'a'", **only_if(USER + " != 'robot'")),
-        ]
+    def test_check_accepts_passwords_and_requesters_for_any_operation(self):
         for make in (rule, cel):
-            policies += [make(RANDOM, ["CREATE"]), make(USER, synchronize=False), make("request.name")]
-        for policy in policies:
-            with self.subTest(policy):
-                self.write("p.yaml", policy)
-                self.cli("check p.yaml", 0, absent=AT_UPDATE)
+            for value in (RANDOM, USER):
+                with self.subTest(policy := make(value)):
+                    self.write("p.yaml", policy)
+                    self.cli("check p.yaml", 0, absent="operations: [CREATE]")
 
     def diff(self, before, after, *texts, **options):
         self.write("old.yaml", before)
@@ -82,29 +72,23 @@ class GeneratedValues(Scenario):
         self.write("shop.yaml", obj("v1", "Namespace", "shop"))
         self.cli("diff old.yaml new.yaml -r shop.yaml", None, *texts, **options)
 
-    def test_diff_warns_even_of_a_space(self):
+    def test_diff_says_that_random_fields_stay(self):
         for make in (rule, cel):
-            self.diff(make(RANDOM), make(RANDOM + " "), AT_EDIT, "renamed copy")
+            for before in (make("request.name"), make(RANDOM)):
+                self.diff(before, make(RANDOM + " "), "old host", "fixed password stays", KEPT)
 
-    def test_diff_says_when_a_new_match_keeps_values(self):
-        narrower = cel(RANDOM, ["CREATE"], **only_if("object.metadata.name != 'x'"))
-        self.diff(cel(RANDOM), narrower, "only if the controllers are running", absent=AT_EDIT)
-        self.diff(cel(RANDOM, synchronize=False), cel(RANDOM), absent="only if the controllers are running")
-
-    def test_diff_accepts_edits_that_keep_values(self):
+    def test_diff_says_that_only_secrets_keep_what_is_no_longer_random(self):
         for make in (rule, cel):
-            self.diff(make(RANDOM, synchronize=False), make(RANDOM), absent=AT_EDIT)
-            self.diff(make(RANDOM), make(RANDOM + " ", synchronize=False), absent=AT_EDIT)
-            self.diff(make(RANDOM), make(RANDOM + " ") | {"metadata": {"name": "renamed"}}, absent=AT_EDIT)
+            drawn, fixed = make(RANDOM), make("request.name")
+            self.diff(of_kind("Secret", drawn), of_kind("Secret", fixed), "keep their random keys", KEPT)
+            self.diff(drawn, fixed, absent=KEPT)
 
-    def test_diff_says_what_a_secret_keeps(self):
+    def test_diff_accepts_edits_that_change_no_content(self):
+        self.diff(cel(RANDOM), cel(RANDOM, ["CREATE"], **only_if("object.metadata.name != 'x'")), absent=KEPT)
         for make in (rule, cel):
-            fixed, drawn, edited = (of_kind("Secret", make(value)) for value in ("request.name", RANDOM, RANDOM + " "))
-            for before in (fixed, drawn):
-                self.diff(before, edited, "old host", "fixed password stays", "portcullis/overwrite", absent=AT_EDIT)
-            self.diff(drawn, fixed, "no longer count as passwords", absent="old host")
-        narrower = of_kind("Secret", cel(RANDOM, ["CREATE"]))
-        self.diff(drawn, narrower, absent="only if the controllers are running")
+            self.diff(make(RANDOM, synchronize=False), make(RANDOM), absent=KEPT)
+            self.diff(make(RANDOM), make(RANDOM + " ", synchronize=False), absent=KEPT)
+            self.diff(make(RANDOM), make(RANDOM + " ") | {"metadata": {"name": "renamed"}}, absent=KEPT)
 
     def test_convert_and_migrate_name_what_cannot_be_made_again(self):
         hourly, unsafe, kept = "GeneratingPolicy every hour", "passwords: p (rule ", "not remove a tenant"

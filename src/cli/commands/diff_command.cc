@@ -60,12 +60,12 @@ class ProblemWriter final : public report::Writer {
   std::set<std::string> told_;
 };
 
-// Both sides draw the same random values, so comparing their objects does not show this.
-void WarnOfReplacedValues(DiffSide& before, DiffSide& after) {
+// Both sides generate their objects anew, so comparing those does not show what existing ones keep.
+void WarnOfKeptValues(DiffSide& before, DiffSide& after) {
   const std::vector<doc::Value> old_policies = before.Documents();
   for (const doc::Value& policy : after.Documents()) {
     for (const doc::Value& old_policy : old_policies) {
-      for (base::Error& warning : mistakes::FindValuesReplacedByEdit(old_policy, policy)) {
+      for (base::Error& warning : mistakes::FindValuesKeptByEdit(old_policy, policy)) {
         warning.message.insert(0, "in " + std::string(policy.StringAt("kind")) + " " +
                                       std::string(doc::MapAt(policy, "metadata").StringAt("name")) +
                                       ", ");
@@ -102,7 +102,7 @@ class DiffRun {
       new_side.sink().Advice(
           {base::ErrorCode::kUnsupported,
            "the sides differ in " + name + ", whose later effects are not compared"});
-    WarnOfReplacedValues(old_side, new_side);
+    WarnOfKeptValues(old_side, new_side);
     RunOutcome outcome = args_.diff.search ? SearchDifferences(args_, before_, after_) : Compare();
     if (args_.diff.search) CompareUncheckedInputs();
     if (!missing.empty()) {

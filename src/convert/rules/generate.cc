@@ -250,9 +250,10 @@ bool GeneratesInsideTrigger(const Rule& rule, const Scope& scope) {
       kNames, [&](std::string_view name) { return Same(target, ValueOf(scope.FillText(name))); });
 }
 
-// Declines a synchronized rule if the new policy would delete objects that the classic rule keeps.
-// A synchronized GeneratingPolicy deletes its objects with their trigger. In Kyverno it also does
-// so at each update of the trigger that it does not match.
+// Declines a synchronized rule if, in Kyverno, the new policy would delete objects that the classic
+// rule keeps. A synchronized GeneratingPolicy deletes its objects with their trigger, and at each
+// update of the trigger that it does not match. The first test also covers the only such case in
+// Portcullis, which is the data of a rule for CREATE alone.
 void RequireSameDeletions(const Rule& rule, const Value& spec, const Source& source,
                           const Scope& scope) {
   const Selection& selection = rule.selection;
@@ -263,8 +264,8 @@ void RequireSameDeletions(const Rule& rule, const Value& spec, const Source& sou
   const analysis::Rule analysed = analysis::ClassicRule(source.document, rule.body);
   const auto advice = [&](const std::string& cause) -> std::string {
     if (analysed.IsRandom() || analysis::GeneratesRequester(analysed))
-      return "keep the classic rule, because each further request that it matched would replace "
-             "the random values or the user in its objects";
+      return "keep the classic rule, because in Kyverno each further request that it matched "
+             "would replace the random values or the user in its objects";
     return "keep the classic rule, or make it independent of " + cause;
   };
   if (!selection.Has("UPDATE") || !deletes_on(match::Operation::kUpdate) ||
@@ -276,8 +277,8 @@ void RequireSameDeletions(const Rule& rule, const Value& spec, const Source& sou
   } else if (!selection.Has("DELETE") && !deletes_on(match::Operation::kDelete) &&
              !GeneratesInsideTrigger(rule, scope)) {
     scope.job().Decline(
-        "the rule keeps its objects when their trigger is deleted, and a synchronized "
-        "GeneratingPolicy would delete them",
+        "Kyverno keeps the rule's objects when their trigger is deleted, and would delete those of "
+        "a synchronized GeneratingPolicy",
         advice("the operation"));
   }
 }

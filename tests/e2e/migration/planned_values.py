@@ -80,7 +80,7 @@ def test_warnings_about_requesters(site, directory, put):
         thing("GeneratingPolicy", "noting", version=CEL, spec=noting),
     )
     notes = sorted(
-        (one["subject"], re.search("claiming|generates its objects again|Ignore", one["message"])[0], one["level"])
+        (one["subject"], re.search("claiming|Ignore", one["message"])[0], one["level"])
         for one in findings(plan(site), "requester")
     )
     check(
@@ -89,7 +89,6 @@ def test_warnings_about_requesters(site, directory, put):
         == [
             ("ClusterPolicy ignoring", "Ignore", "note"),
             ("ClusterPolicy synchronized", "claiming", "note"),
-            ("ClusterPolicy synchronized", "generates its objects again", "note"),
             ("ClusterPolicy updates", "claiming", "note"),
             ("GeneratingPolicy noting", "Ignore", "note"),
         ],
