@@ -207,13 +207,13 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Objects of {{ $labels.kind }} {{ $labels.policy }} are not kept up to date. portcullis triggers list shows why, and what to do.
+          summary: Objects of {{ $labels.kind }} {{ $labels.policy }} are neither updated nor deleted until you decide, and may grant outdated access. See portcullis triggers list.
       - alert: PortcullisObjectsUnclaimed
         expr: max by (kind, policy) (portcullis_controller_backlog{state="unclaimed"}) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: Objects that {{ $labels.kind }} {{ $labels.policy }} generated still exist, but no rule manages them. portcullis triggers list shows why, and what to do.
+          summary: Objects that {{ $labels.kind }} {{ $labels.policy }} generated still exist, but no rule wants them. portcullis triggers list shows why, and what to do.
       - alert: PortcullisRunawayWrites
         expr: sum by (kind, policy) (rate(portcullis_controller_policy_writes_total[5m])) > 0.25
         for: 1h

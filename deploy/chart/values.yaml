@@ -42,7 +42,7 @@ kyvernoCompat: false
 kyvernoConfig: ""
 # Settings in the format of Kyverno's ConfigMap. If not empty, Portcullis reads them from a ConfigMap of its own, and ignores Kyverno's.
 kyvernoSettings: {}
-# Delete or overwrite a generated object only if Kyverno would, and otherwise hold it for you to decide (docs/holds.md). If null, it follows kyvernoCompat.
+# Mutate an existing object only if Kyverno would, and delete the clones of a cloneList or GeneratingPolicy with their policy (docs/holds.md). If null, it follows kyvernoCompat.
 # The last step of a migration sets it to false. Objects that are already held stay held.
 predictKyverno: null
 # Log and count what would be denied or changed, but admit every request unchanged. No controller may be enabled.
@@ -82,7 +82,7 @@ controllers:
   cleanup: {enabled: false, rules: []} # run cleanup and deleting policies. Verbs: list, delete
   ttl: {enabled: false, rules: []} # delete objects by the label cleanup.kyverno.io/ttl. Verbs: list, watch, delete
   nativePolicies: {enabled: false} # generate Kubernetes' own admission policies from Kyverno policies
-  # How long generated objects stay after their clone source, rule or policy disappears. If empty, 10m.
+  # How long a generated object stays after a change of its rule or of a lookup, such as a deleted clone source (docs/synchronize.md). If empty, 10m.
   deletionGracePeriod: ""
   # Kyverno's namespace. The UpdateRequests that it has left pending there are run and deleted.
   updateRequestsFrom: ""

@@ -99,13 +99,13 @@ void AddServeControllers(Command& command, ServeArgs& serve) {
 void AddServeMigration(FlagGroup flags, Args& args) {
   ServeArgs& serve = args.serve;
   flags.Add("--kyverno-compat", &args.kyverno_compat,
-            "act as Kyverno does: follow its ConfigMap, use its webhook names, and delete or "
-            "overwrite generated objects only if Kyverno would");
+            "act as Kyverno does: follow its ConfigMap, use its webhook names, and mutate "
+            "existing objects only if Kyverno would");
   flags
       .Add("--predict-kyverno true|false", &serve.predicts_kyverno,
-           "delete or overwrite a generated object only if Kyverno would, and otherwise leave it "
-           "for you to decide (docs/holds.md). After you set false, those objects still wait for "
-           "your decision (default: true)")
+           "mutate an existing object only if Kyverno would, and otherwise leave it for you to "
+           "decide. Also delete the clones of a cloneList or GeneratingPolicy with their policy "
+           "(docs/holds.md; default: true)")
       .Needs("--kyverno-compat");
   flags.Add("--kyverno-config NAMESPACE/NAME", &args.kyverno_config, "Kyverno's ConfigMap")
       .Needs("--kyverno-compat");

@@ -18,6 +18,5 @@ helm upgrade portcullis "$chart" --namespace "$namespace" --reuse-values --set p
 # Later upgrades use this file.
 { grep --invert-match '^predictKyverno:' "$dir/values.yaml"; echo 'predictKyverno: false'; } > "$dir/values.new"
 mv "$dir/values.new" "$dir/values.yaml"
-# This also waits until the new leader has checked all triggers, because it holds deletions until then.
 await stop-predicting > /dev/null
 status
