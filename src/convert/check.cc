@@ -322,7 +322,7 @@ std::set<DifferenceNote> DifferencesFromKyverno(std::span<const doc::Value> orig
   static const differences::Finder kFinder =
       differences::Finder::Compile(differences::Table::BuiltIn()).value();
   // These known differences are left out, because the converter has a more exact note for each.
-  std::set<std::string_view> left_out = {"list-order", "repeated-items", "failing-preconditions"};
+  std::set<std::string_view> left_out = {"list-order", "repeated-items", "opt-in-labels"};
   // These differences concern webhooks, and change no policy's verdict.
   left_out.insert({"deletions-in-outages", "housekeeping-in-outages"});
   if (std::ranges::any_of(converted, autogen::SparesControllers)) left_out.insert("workload-skips");

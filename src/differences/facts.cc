@@ -5,6 +5,7 @@
 
 #include "analysis/deletions.h"
 #include "analysis/effects.h"
+#include "analysis/random_values.h"
 #include "autogen/classic.h"
 #include "autogen/controllers.h"
 #include "autogen/skips.h"
@@ -20,6 +21,7 @@
 #include "pattern/anchor.h"
 #include "policy/kyverno/classic/match.h"
 #include "policy/kyverno/classic/mutate.h"
+#include "schema/schema.h"
 #include "variables/scan.h"
 #include "world/policy_reads.h"
 
@@ -288,6 +290,25 @@ Texts FormsOf(std::string_view key, const Value& value) {
   return out;
 }
 
+// Returns true if a generate rule spells out a kind that is not built into Kubernetes.
+bool GeneratesCustomResources(const Rule& rule) {
+  const auto is_custom = [](std::string_view api_version, std::string_view kind) {
+    const std::string both = std::string(api_version).append(kind);
+    return !api_version.empty() && !kind.empty() && analysis::IsKnown(both) &&
+           !HasVariables(both) &&
+           schema::TypeTable::Builtin().PreferredKind(schema::ParseApiVersion(api_version).group,
+                                                      kind) == nullptr;
+  };
+  if (rule.family != Family::kKyvernoClassic)
+    return std::ranges::any_of(rule.written, [&](const analysis::Objects& one) {
+      return is_custom(one.api_version, one.kind);
+    });
+  const model::Rule decoded = model::DecodeRule(rule.spec);
+  return std::ranges::any_of(decoded.generate.parts(), [&](const model::Generation& part) {
+    return is_custom(part.value.StringAt("apiVersion"), part.value.StringAt("kind"));
+  });
+}
+
 class FactWriter {
  public:
   FactWriter(const std::vector<Scoped>& all, base::Arena& arena) : all_(all), arena_(arena) {}
@@ -408,15 +429,21 @@ class FactWriter {
       if (flag.is_null()) flag = FieldOf(FieldOf(rule.document, "spec"), name);
       return Value::Bool(rule.type == Type::kGenerate && flag.is_bool() && flag.as_bool());
     };
-    const auto depends = [&](match::Operation operation) {
-      return rule.type == Type::kGenerate &&
-             analysis::DeletesOn(operation, rule.document, rule.spec) ==
-                 analysis::Deletes::kSometimes;
+    const bool generates = rule.type == Type::kGenerate;
+    const auto deletes = [&](analysis::Deletes how) {
+      const auto is_so = [&](match::Operation operation) {
+        return analysis::DeletesOn(operation, rule.document, rule.spec) == how;
+      };
+      return Value::Bool(generates &&
+                         (is_so(match::Operation::kDelete) || is_so(match::Operation::kUpdate)));
     };
     return Map({{"synchronize", is_on("synchronize")},
                 {"existing", is_on("generateExisting")},
-                {"deletesSometimes", Value::Bool(depends(match::Operation::kDelete) ||
-                                                 depends(match::Operation::kUpdate))}});
+                {"deletesSometimes", deletes(analysis::Deletes::kSometimes)},
+                {"deletesNever", deletes(analysis::Deletes::kNever)},
+                {"clock", Value::Bool(generates && rule.ReadsClock())},
+                {"requester", Value::Bool(generates && analysis::GeneratesRequester(rule))},
+                {"customResources", Value::Bool(generates && GeneratesCustomResources(rule))}});
   }
 
   Value Reads(const Rule& rule) {

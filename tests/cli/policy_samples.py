@@ -92,6 +92,11 @@ SYNCHRONIZED = {
     "synchronize": True,
     "data": {"data": {"a": "b"}},
 }
+BINDING = SYNCHRONIZED | {
+    "apiVersion": "rbac.authorization.k8s.io/v1",
+    "kind": "RoleBinding",
+    "data": {"roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "view"}},
+}
 
 
 def generating(**constraints):
@@ -119,8 +124,12 @@ def generates_if(key):
         "p",
         "Namespace",
         preconditions={"all": [{"key": key, "operator": "Equals", "value": "a"}]},
-        generate=SYNCHRONIZED,
+        generate=BINDING,
     )
+
+
+def noting(value):
+    return classic("p", "Namespace", generate=SYNCHRONIZED | {"data": {"data": {"a": value}}})
 
 
 def denies_if(key):
@@ -186,8 +195,23 @@ GIVE_AWAY = {
     "older-storages": [SIGNED],
     "attestations-of-several-attestors": [ATTESTED],
     "attestation-annotations": [ATTESTED],
-    "failing-preconditions": [generates_if(TEAM)],
-    "kept-with-trigger": [
+    "opt-in-labels": [generates_if(TEAM)],
+    "no-longer-generated": [classic("p", "Namespace", generate=SYNCHRONIZED | {"name": TEAM})],
+    "lookups-end-access": [
+        classic(
+            "p",
+            "Namespace",
+            context=[{"name": "teams", "configMap": {"name": "teams", "namespace": "a"}}],
+            preconditions={"all": [{"key": "{{ request.name }}", "operator": "In", "value": "{{ teams.data.all }}"}]},
+            generate=BINDING,
+        )
+    ],
+    "custom-resources-wait": [
+        classic("p", "Namespace", generate=SYNCHRONIZED | {"apiVersion": "example.com/v1", "kind": "Database"})
+    ],
+    "values-drawn-once": [noting("{{ time_now_utc() }}")],
+    "first-requester": [with_spec(noting("{{ request.userInfo.username }}"), background=False)],
+    "deleted-with-trigger": [
         classic("p", "Namespace", exclude={"any": [{"clusterRoles": ["admin"]}]}, generate=SYNCHRONIZED)
     ],
     "irreplaceable-objects": [classic("p", "Namespace", generate=SYNCHRONIZED | {"kind": "PersistentVolumeClaim"})],
@@ -314,7 +338,7 @@ FOLLOWED = {
         [PINNED, classic_exception(match={"any": [{"resources": IN_SHOP | more}]})]
         for more in ({"operations": ["CREATE"]}, {})
     ],
-    "kept-with-trigger": [GIVE_AWAY["kept-with-trigger"], [classic("p", "Namespace", generate=SYNCHRONIZED)]],
+    "deleted-with-trigger": [GIVE_AWAY["deleted-with-trigger"], [classic("p", "Namespace", generate=SYNCHRONIZED)]],
     "existing-triggers-at-once": [GIVE_AWAY["existing-triggers-at-once"], [generating()]],
     "empty-selectors": [
         [mutating("p", LABEL, evaluation=EXISTING, targetMatchConstraints=POD_RULES | more)]
@@ -391,6 +415,9 @@ GIVE_AWAY["only-plain-keys-are-templates"] = [
 
 QUIET = {
     "a precondition with a default": [generates_if("{{ request.object.metadata.labels.team || '' }}")],
+    "a precondition of a rule that grants no access": [
+        classic("p", "Namespace", preconditions=deny(TEAM, "Equals", "a")["deny"]["conditions"], generate=SYNCHRONIZED)
+    ],
     "synchronized rules": [classic("p", "Namespace", generate=SYNCHRONIZED), generating()],
     "two policies for one version": in_versions("v2", "v2"),
     "a pattern": [PINNED],

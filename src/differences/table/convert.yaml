@@ -144,13 +144,13 @@
 - id: convert-skipped-triggers
   about: Preconditions of triggers
   what: If a precondition of a generate or mutate-existing rule cannot be evaluated, for example because the object lacks an annotation, the new policy skips the object without an error
-  reason: Kyverno does the same with the classic rule in a cluster. Its CLI and Portcullis report an error
+  reason: Kyverno does the same with the classic rule in a cluster. Its CLI and `portcullis apply` report an error
   directions: [other-message]
 - id: convert-failing-triggers
   level: attention
   about: Preconditions of synchronized rules
-  what: If a precondition of a synchronized generate rule cannot be evaluated, for example because the object lacks an annotation, the new policy reports an error for that object, which Kyverno's classic engine did not. To avoid that, give the variable a default such as `|| ''` and convert again. Removing the annotation then deletes the generated objects
-  reason: The classic rule keeps the objects of such a trigger, and a GeneratingPolicy that skipped the trigger would delete them
+  what: If a precondition of a synchronized generate rule cannot be evaluated, for example because the object lacks an annotation, the new policy reports an error for that object, which Kyverno's classic engine did not. It then keeps that object's RBAC objects and clones, which Portcullis deletes under the classic rule when a label or annotation is removed. To avoid that, give the variable a default such as `|| ''` and convert again. Removing the annotation then deletes the generated objects
+  reason: The classic rule keeps the other objects of such a trigger, and a GeneratingPolicy that skipped the trigger would delete them
   directions: [other-message]
 - id: convert-owned-replicasets
   about: Owned ReplicaSets

@@ -51,7 +51,7 @@
 - id: exceptions-keep-objects
   about: An exception for a policy that deletes or synchronizes
   peer: Kyverno's cleanup ignores exceptions. For an exempt trigger, it still deletes a clone together with its source, and still synchronizes the objects of a GeneratingPolicy
-  what: Portcullis does not clean up an object that an exception covers. If an exception covers a trigger, Portcullis also leaves alone the objects that were generated for it, but a GeneratingPolicy still deletes them with the trigger
+  what: Portcullis does not clean up an object that an exception covers. If an exception covers a trigger, Portcullis also leaves alone the objects that were generated for it, until the trigger or the rule is deleted
   reason: The exception may be what protects the object
   advice: Narrow the exception if these objects should still be updated or deleted
   directions: [other-object]

@@ -31,7 +31,7 @@
 - id: applied-generated-objects
   about: Somebody applies their own content over a generated object, and its trigger stops matching or is deleted
   peer: Kyverno deletes the object
-  what: If somebody has applied other content over an object that its rule no longer generates, Portcullis [keeps the object](controllers.md#when-generated-objects-are-deleted) and lists it. Clones and RBAC objects are still deleted
+  what: If somebody has applied other content over an object that its rule no longer generates, Portcullis [keeps the object](synchronize.md#when-an-object-is-deleted) and lists it. Clones and RBAC objects are still deleted
   reason: One `kubectl apply` can opt out of a rule and supply the team's own object
   directions: [other-object]
 - id: missing-sources
@@ -53,50 +53,111 @@
       when: {documents.**.generate.clone: "*"}
       answer: "error (source resource "
 - id: failing-preconditions
-  about: A precondition of a generate or mutate-existing rule reads a label or annotation without a default
+  about: A precondition of a generate or mutate-existing rule ends in an error
   peer: Kyverno skips the object silently
-  what: If a precondition of a generate or mutate-existing rule reads a label or annotation that an object lacks, Portcullis counts that object as a failed trigger, which raises an alert
+  what: If a precondition of a generate or mutate-existing rule ends in an error, Portcullis counts the object as a failed trigger, which raises an alert. A field that the object merely lacks is no such error, unless the object already has synchronized objects
   reason: A rule that cannot be evaluated should not go unnoticed
-  advice: Add `|| ''` to the variable, or use a selector
+  advice: Correct the precondition
   directions: [other-message]
-  level: attention
-  policy: >-
-    rule.type in ['generate', 'mutateExisting'] && rule.fields.exists(f, f.path.startsWith('preconditions/') && f.requires.exists(p,
-    p.matches('^request/object/metadata/(labels|annotations)/') && !p.endsWith('/kubernetes.io~1metadata.name') &&
-    !rule.reads.exists(r, r.at.startsWith('match') && 'request/' + r.path == p)))
-- id: kept-with-trigger
-  about: A synchronized rule that matches only some deletions or updates of its trigger, for example those by certain users
-  peer: Kyverno deletes them if the rule matches that particular request
-  what: Whether a synchronized rule matches the deletion of a trigger, or an update that takes the trigger out of the rule, can depend on the request, for example on its user. After such a deletion or update, Portcullis [keeps the generated objects](controllers.md#rules-that-keep-their-objects)
-  reason: Portcullis learns of the change from a watch, which does not show the request
-  advice: Delete those objects yourself, or make the rule independent of the request
+- id: opt-in-labels
+  about: A synchronized rule grants access, and a precondition reads a label or annotation without a default
+  peer: Kyverno cannot evaluate the precondition, and keeps the objects
+  what: If a trigger loses a label or annotation that a precondition reads, and the preconditions are false for an empty value, Portcullis [deletes the trigger's RBAC objects and cloned Secrets](synchronize.md#when-an-object-stays)
+  reason: Removing an opt-in label should revoke access
+  advice: Add `|| ''` to the variable, so that both engines delete all of the trigger's objects
   directions: [other-object]
   level: attention
-  policy: rule.generation.synchronize && rule.generation.deletesSometimes && rule.kind != 'NamespacedGeneratingPolicy' && !('DELETE' in rule.operations)
-  request: rule.family == 'classic' && m.?change.orValue('') == 'kept' && m.request.role == 'trigger'
+  policy: >-
+    rule.generation.synchronize && (rule.products.exists(p, p.matches('^(cluster)?role(binding)?s$')) ||
+    'secrets' in rule.products && rule.fields.exists(f, f.key in ['clone', 'cloneList'] && f.value != {})) &&
+    rule.fields.exists(f, f.path.startsWith('preconditions/') && f.requires.exists(p,
+    p.matches('^request/object/metadata/(labels|annotations)/') && !p.endsWith('/kubernetes.io~1metadata.name') &&
+    !rule.reads.exists(r, r.at.startsWith('match') && 'request/' + r.path == p)))
+- id: deleted-with-trigger
+  about: A synchronized classic rule with `operations`, or with users or roles in `match` or `exclude`
+  peer: Kyverno deletes the objects only if the rule matches the request that deletes or changes the trigger
+  what: If a trigger is deleted or stops matching, Portcullis [deletes its objects](synchronize.md#when-an-object-is-deleted), whichever operations or users the rule names. A rule for CREATE alone still keeps its claims, volumes, Namespaces and custom resources
+  reason: A binding should not outlive the team that it was generated for
+  advice: Turn `synchronize` off if the objects should outlive their trigger
+  directions: [other-object]
+  level: attention
+  policy: >-
+    rule.family == 'classic' && rule.generation.synchronize && (rule.generation.deletesSometimes || rule.generation.deletesNever) &&
+    !('DELETE' in rule.operations)
+  request: m.?change.orValue('') == 'deleted' && m.request.role == 'trigger'
+- id: no-longer-generated
+  about: A synchronized rule with a `foreach` or a changing name, or a GeneratingPolicy with a selector or a namespace
+  peer: Kyverno keeps the object in these cases
+  what: Portcullis [deletes a synchronized object](synchronize.md#when-an-object-is-deleted) when its item leaves a `foreach`, when the rule gives it a new name, and when its trigger leaves the selector of a GeneratingPolicy. It also deletes the objects of a NamespacedGeneratingPolicy
+  reason: A member who leaves a list should lose the binding
+  advice: Turn `synchronize` off if the objects should stay
+  directions: [other-object]
+  level: attention
+  policy: >-
+    rule.generation.synchronize && (rule.family == 'cel' ? rule.generation.deletesSometimes || rule.kind == 'NamespacedGeneratingPolicy'
+    : rule.fields.exists(f, f.path == 'generate/foreach' && f.item) || rule.reads.exists(r, r.at in ['generate/name', 'generate/namespace'] && r.whole &&
+    !(r.path in ['object/metadata/name', 'object/metadata/namespace', 'object/metadata/uid', 'request/name', 'request/namespace'])))
+  request: m.?change.orValue('') == 'deleted' && m.request.role == 'trigger' && m.request.operation == 'WRITE'
+- id: lookups-end-access
+  about: A synchronized rule has a lookup, and generates RBAC objects
+  peer: Kyverno keeps them until the trigger or the policy changes
+  what: If the answer to a lookup changes, such as a list of teams in a ConfigMap, Portcullis [deletes the RBAC objects](synchronize.md#when-an-object-is-deleted) that the rule no longer generates, after a grace period
+  reason: A team that leaves the list should lose its access
+  advice: Turn `synchronize` off if the objects should stay
+  directions: [other-object]
+  level: attention
+  policy: >-
+    rule.generation.synchronize && rule.products.exists(p, p.matches('^(cluster)?role(binding)?s$')) && rule.reads.exists(r, r.path == 'lookup')
 - id: irreplaceable-objects
   about: A synchronized rule generates a claim, a volume, a Namespace or a password
-  peer: Kyverno also deletes them when the trigger stops matching or the policy is deleted, and draws new passwords whenever it runs the rule
-  what: Portcullis [deletes a generated claim, volume, Namespace or password only with its trigger](controllers.md#claims-and-passwords), so removing a label or a policy does not remove a tenant. A kept Namespace keeps its workloads, and loses its generated NetworkPolicy and quota. Kept passwords stay valid, and the next trigger that generates a kept name may get its data. Overwriting a Secret keeps its random keys, except at an update of the trigger that the rule matches
-  reason: Their data cannot be generated again
+  peer: Kyverno also deletes them when the trigger stops matching or the policy is deleted
+  what: Portcullis [deletes a generated claim, volume, Namespace or password only with its trigger](synchronize.md#when-an-object-is-deleted), so removing a label or a policy does not remove a tenant. A new trigger with the name of an old one does not inherit such an object, and gets no access outside its namespace until the object is gone
+  reason: Their data cannot be generated again, and belongs to one tenant
   advice: To remove a tenant, delete its trigger, or the objects that `portcullis triggers list` shows as `unclaimed`
   directions: [other-object]
   level: attention
   policy: >-
     rule.generation.synchronize && rule.products.exists(p,
     p in ['persistentvolumeclaims', 'persistentvolumes', 'namespaces'] || p == 'secrets' && 'random' in rule.calls)
+- id: custom-resources-wait
+  about: A synchronized rule generates a custom resource
+  peer: Kyverno deletes it at once
+  what: If a trigger stops matching, Portcullis deletes its generated custom resources only after a [grace period](synchronize.md#when-an-object-is-deleted) of ten minutes, even the policies of a service mesh. A new trigger with the name of an old one does not inherit them
+  reason: A custom resource can stand for a database or a bucket
+  advice: Shorten `controllers.deletionGracePeriod` if they must go sooner
+  directions: [other-object]
+  policy: rule.generation.synchronize && rule.generation.customResources
+- id: values-drawn-once
+  about: A synchronized rule uses random values or the time
+  peer: Kyverno writes new values whenever it runs the rule
+  what: Portcullis [draws a random value once](synchronize.md#random-values-times-and-requesters), and a time in an object stays the time of its creation. So an update of the trigger renews no token. A rule that puts the time into a name runs as if it lacked `synchronize`
+  reason: A new label should not replace a password that is in use
+  advice: To renew a value, annotate the object with `portcullis/overwrite=true`, or delete it
+  directions: [other-object]
+  level: attention
+  policy: rule.generation.synchronize && ('random' in rule.calls || rule.generation.clock)
+- id: first-requester
+  about: The objects of a synchronized rule name the requester
+  peer: Kyverno generates them again for the user of each request that the rule matches
+  what: In Portcullis, synchronized objects go on naming [whoever first made the trigger match](synchronize.md#random-values-times-and-requesters)
+  reason: Whoever merely labels a Namespace should not become its owner
+  advice: Match only UPDATE if the objects should name the latest user
+  directions: [other-object]
+  level: attention
+  policy: rule.generation.synchronize && rule.generation.requester && 'CREATE' in rule.operations && 'UPDATE' in rule.operations
 - id: stops-matching
   about: A synchronized object is no longer generated, for a reason that Kyverno does not act on
   peer: Kyverno does not react to some of these causes, and leaves the object as it is
-  what: If a synchronized rule no longer generates an object, for example because the labels of the trigger's Namespace have changed, Portcullis deletes the object after a [grace period](controllers.md#when-generated-objects-are-deleted)
+  what: If a synchronized rule no longer generates an object, for example because the labels of the trigger's Namespace have changed, Portcullis [deletes the object](synchronize.md#when-an-object-is-deleted)
   reason: The present state of the cluster decides what should exist
-  advice: Run with `--kyverno-compat` to [hold such deletions back](holds.md)
+  advice: Turn `synchronize` off if the objects should stay
   directions: [other-object]
 - id: objects-follow
   about: The rule, source or content of a synchronized object changes in a way that Kyverno misses
   peer: Kyverno leaves the object out of date if its classic rule names `operations` or has got another source, or if its GeneratingPolicy has lost track of it
-  what: Portcullis updates a synchronized object whenever its rule, source or content changes
+  what: Portcullis updates a synchronized object whenever its rule, source or content changes, so it undoes every edit
   reason: A synchronized object should follow its rule
+  advice: Put the edits that you want to keep into the rule
   directions: [other-object]
   policy: >-
     rule.generation.synchronize && (rule.family == 'cel' || rule.fields.exists(f, f.path.matches('^(match|exclude)/.*operations$') && f.item ||
@@ -106,22 +167,10 @@
     ? m.steps.exists(s, s.role == 'restart' || s.role in ['downstream', 'target', 'trigger'] && s.operation == 'DELETE')
     : rule.fields.exists(f, f.path.matches('^(match|exclude)/.*operations$') && f.item) ? m.request.role in ['policy', 'source', 'other', 'trigger', 'restart']
     : m.steps.filter(s, s.role == 'policy').size() > 1)
-- id: holds-stay
-  about: With `--kyverno-compat`, somebody has edited an object of a synchronized classic rule that names `operations`
-  peer: Kyverno overwrites the edit when the trigger is next updated
-  what: With `--kyverno-compat`, Portcullis [keeps an edit](holds.md) of a generated object if its classic rule names `operations`, even when the trigger is updated
-  reason: An unrelated update should not undo an edit that has stood for a long time
-  advice: To undo the edit, run the command that `portcullis triggers list` prints for the object
-  directions: [other-object]
-  policy: >-
-    rule.family == 'classic' && rule.generation.synchronize && rule.fields.exists(f, f.path.matches('^(match|exclude)/.*operations$') && f.item)
-  request: >-
-    m.?change.orValue('') == 'not updated' && m.request.role == 'trigger' && m.request.operation == 'WRITE' &&
-    m.steps.exists(s, s.role in ['downstream', 'target'] && s.operation == 'WRITE')
 - id: unseen-deletions
   about: Kyverno's configuration excludes users other than the kubelets
   peer: Kyverno ignores the changes that excluded users make to triggers
-  what: In Portcullis, a user whom Kyverno's configuration excludes still triggers generate rules. With `--kyverno-compat`, Portcullis then [holds back](holds.md) deletions and new random values, whichever user caused them
+  what: In Portcullis, a user whom Kyverno's configuration excludes still triggers generate rules. So that user's changes can also delete synchronized objects
   reason: Portcullis learns of changes from a watch, which does not show the user
   advice: Move the exclusions into your policies before the cut-over
   directions: [other-object]
@@ -166,7 +215,7 @@
 - id: existing-triggers-at-once
   about: "A GeneratingPolicy with `objectSelector: {}`"
   peer: With that selector Kyverno finds no existing triggers, and it forgets its generated objects when it restarts
-  what: "Portcullis takes `objectSelector: {}` to match everything, so `generateExisting` works. After a restart with `--kyverno-compat`, it holds back the deletion of such a policy's generated objects until their trigger is updated"
+  what: "Portcullis takes `objectSelector: {}` to match everything, so `generateExisting` works. It also goes on updating and deleting such a policy's objects after a restart"
   reason: An empty selector matches everything in Kubernetes
   advice: Remove the empty selector
   directions: [other-object]
@@ -222,17 +271,6 @@
   request: >-
     m.?change.orValue('') in ['kept', 'created'] && m.request.role == 'trigger' && m.request.operation == 'WRITE' &&
     m.steps.filter(s, s.role == 'trigger' && s.object.metadata.name == m.request.object.metadata.name).reverse()[?1].?operation.orValue('') == 'WRITE'
-- id: kept-with-selectors
-  about: A synchronized GeneratingPolicy with a selector stops generating an object
-  peer: Kyverno deletes the object, unless the trigger has stopped matching the selector
-  what: If a synchronized GeneratingPolicy has a selector, Portcullis [keeps an object](controllers.md#rules-that-keep-their-objects) that the policy no longer generates, as long as its trigger exists
-  reason: Portcullis deletes nothing on a guess
-  advice: Delete the object yourself if you no longer need it
-  directions: [other-object]
-  policy: >-
-    rule.family == 'cel' && rule.generation.synchronize &&
-    rule.fields.exists(f, f.path.matches('^matchConstraints/(object|namespace)Selector/'))
-  request: m.?change.orValue('') == 'kept' && m.request.role in ['trigger', 'policy'] && m.request.operation == 'WRITE'
 - id: targets-need-triggers
   about: A MutatingPolicy with `targetMatchConstraints`
   peer: Kyverno also mutates them without a trigger, when the policy is written and every hour
@@ -247,7 +285,7 @@
 - id: empty-selectors
   about: "A MutatingPolicy for existing objects with `objectSelector: {}` or `namespaceSelector: {}`"
   peer: With an empty selector, Kyverno finds no targets
-  what: In Portcullis, an empty selector in a MutatingPolicy for existing objects matches all targets. With `--kyverno-compat`, their updates are [held back](holds.md)
+  what: In Portcullis, an empty selector in a MutatingPolicy for existing objects matches all targets. With `--kyverno-compat`, their updates are [held back](holds.md#while-portcullis-predicts-kyverno)
   reason: An empty selector matches everything in Kubernetes
   advice: Remove the selector if the targets should be mutated
   directions: [other-object]
@@ -274,7 +312,7 @@
 - id: triggers-leaving-selectors
   about: A trigger stops matching a selector of its GeneratingPolicy
   peer: Kyverno runs the policy once more for that update, and goes on synchronizing the objects
-  what: When a trigger stops matching a selector of its GeneratingPolicy, Portcullis leaves its generated objects as they are
+  what: When a trigger stops matching a selector of its GeneratingPolicy, Portcullis no longer creates or updates objects for it
   reason: The trigger no longer matches
   directions: [other-object]
   policy: >-
@@ -288,9 +326,9 @@
 - id: shared-objects
   about: Several triggers generate the same synchronized object
   peer: Kyverno takes the content from any of the triggers, and deletes the object when one of them is deleted
-  what: If several triggers generate the same synchronized object, Portcullis takes its content from the trigger that changed last. When that trigger is deleted, the object stays and gets the content of another
+  what: If several triggers generate the same synchronized object, its content follows one of them, and not the one that changed last. When that trigger is deleted, the object stays and gets the content of another
   reason: The rule still generates the object
-  advice: Put the trigger's name into the object's name if each trigger should have its own
+  advice: Put the trigger's name into the object's name if each trigger should have its own, or use a mutate-existing rule to follow the latest
   directions: [other-object]
   policy: >-
     rule.generation.synchronize &&
