@@ -234,7 +234,9 @@ void IgnoreRandomValues(Decision& decision, const Decision& again) {
     const std::vector<Effect::Field>& other = again.effects[i].fields;
     for (std::size_t k = 0; k < std::min(effect.fields.size(), other.size()); ++k) {
       Effect::Field& field = effect.fields[k];
-      if (field.path == other[k].path && field.value != other[k].value) field.value = "(random)";
+      if (field.path != other[k].path || field.value == other[k].value) continue;
+      field.value = "(random)";
+      if (!field.path.starts_with("metadata.")) effect.has_random_content = true;
     }
     SetDigest(effect);
   }

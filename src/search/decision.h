@@ -56,6 +56,8 @@ struct Effect {
   std::vector<Field> fields;
   // A hash of the change. Only the hash is compared, so callers may mask Secrets in `fields`.
   std::size_t digest = 0;
+  // True if IgnoreRandomValues has found a random value outside the object's metadata.
+  bool has_random_content = false;
 };
 
 struct Decision {

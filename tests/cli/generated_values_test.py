@@ -2,7 +2,7 @@
 
 import json
 
-from scenario import Scenario, classic, obj
+from scenario import PINNED, ROOT, Scenario, classic, obj
 
 RANDOM, USER = "random('[a-z]{16}')", "request.userInfo.username"
 CLOCK, CEL_CLOCK = "time_now_utc()", "string(time.now())"
@@ -89,6 +89,52 @@ class GeneratedValues(Scenario):
             self.diff(make(RANDOM, synchronize=False), make(RANDOM), absent=KEPT)
             self.diff(make(RANDOM), make(RANDOM + " ", synchronize=False), absent=KEPT)
             self.diff(make(RANDOM), make(RANDOM + " ") | {"metadata": {"name": "renamed"}}, absent=KEPT)
+
+    def unwanted(self, before, after):
+        """Returns when `diff` expects each object to be deleted that only the old policies generate."""
+        self.write("old.yaml", *before)
+        self.write("new.yaml", PINNED, *after)
+        self.write("shop.yaml", obj("v1", "Namespace", "shop"))
+        decisions = json.loads(self.cli("diff old.yaml new.yaml -r shop.yaml -o json", None))["decisions"]
+        return {one["object"]: one["deleted"] for change in decisions for one in change.get("unwanted", [])}
+
+    def test_diff_says_what_a_deleted_policy_deletes(self):
+        def with_generate(**fields):
+            policy = rule("request.name")
+            policy["spec"]["rules"][0]["generate"] |= fields
+            return policy
+
+        for policy, fate in (
+            (rule("request.name"), {"ConfigMap/shop/c": "afterGracePeriod"}),
+            (cel("'a'"), {"ConfigMap/shop/c": "afterGracePeriod"}),
+            (with_generate(orphanDownstreamOnPolicyDelete=True), {"ConfigMap/shop/c": "never"}),
+            (of_kind("Secret", rule("request.name")), {"Secret/shop/c": "afterGracePeriod"}),
+            (of_kind("Secret", rule(RANDOM)), {"Secret/shop/c": "never"}),
+            (rule("request.name", synchronize=False), {}),
+        ):
+            with self.subTest(policy):
+                self.assertEqual(self.unwanted([policy], []), fate)
+
+    def test_diff_says_what_an_edit_deletes(self):
+        old, narrower = cel("'a'"), cel("'a'", **only_if("object.metadata.name != 'shop'"))
+        self.assertEqual(self.unwanted([old], [narrower]), {"ConfigMap/shop/c": "afterGracePeriod"})
+        self.cli("diff old.yaml new.yaml -r shop.yaml", 1, "ConfigMap/shop/c would be deleted after the grace period")
+        claims = [[of_kind("PersistentVolumeClaim", one)] for one in (old, narrower)]
+        self.assertEqual(self.unwanted(*claims), {"PersistentVolumeClaim/shop/c": "never"})
+
+    def test_diff_expects_no_deletion_while_a_rule_wants_the_object_or_fails(self):
+        for value in ("'other'", "object.metadata.labels.absent"):
+            successor = cel(value) | {"metadata": {"name": "renamed"}}
+            self.assertEqual(self.unwanted([rule("request.name")], [successor]), {})
+        once = cel("'other'", synchronize=False)
+        self.assertEqual(self.unwanted([rule("request.name")], [once]), {"ConfigMap/shop/c": "afterGracePeriod"})
+
+    def test_diff_says_that_clones_outlive_their_policy(self):
+        self.write("none.yaml", PINNED)
+        example = ROOT / "examples/guide/pull-secret"
+        for policy in ("classic.yaml", "policy.yaml"):
+            command = f"diff {example / policy} none.yaml -r {example / 'resources.yaml'}"
+            self.cli(command, 1, "Secret/shop/registry-login would stay, because it is a clone")
 
     def test_convert_and_migrate_name_what_cannot_be_made_again(self):
         hourly, unsafe, kept = "GeneratingPolicy every hour", "passwords: p (rule ", "not remove a tenant"

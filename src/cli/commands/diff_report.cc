@@ -117,6 +117,27 @@ const PlacedDecision& StricterSide(const DecisionChange& change) {
                                                                                   : *change.after;
 }
 
+std::string DeletionLine(const DeletionOfObject& unwanted) {
+  constexpr std::string_view kFates[] = {"stay", "be deleted after the grace period",
+                                         "be deleted at once"};
+  return report::PrintableLine(unwanted.object) + " would " +
+         std::string(kFates[static_cast<std::size_t>(unwanted.deletion.when)]) + ", because " +
+         std::string(unwanted.deletion.reason) + "\n";
+}
+
+Value DeletionsDocument(const std::vector<DeletionOfObject>& unwanted, base::Arena& arena) {
+  constexpr std::string_view kNames[] = {"never", "afterGracePeriod", "atOnce"};
+  doc::ListBuilder out;
+  for (const DeletionOfObject& one : unwanted) {
+    doc::MapBuilder item;
+    item.Set("object", Value::String(one.object));
+    item.Set("deleted", Value::String(kNames[static_cast<std::size_t>(one.deletion.when)]));
+    item.Set("reason", Value::String(one.deletion.reason));
+    out.Add(item.Build(arena));
+  }
+  return out.Build(arena);
+}
+
 // Returns the text for one object whose decision has changed: a headline, and then the details.
 std::string ChangeEntry(const DecisionChange& change, const report::Style& style,
                         std::size_t width) {
@@ -131,6 +152,7 @@ std::string ChangeEntry(const DecisionChange& change, const report::Style& style
   if (before.ToString() != after.ToString())
     details = ObjectionLines(StricterSide(change).decision);
   details += EffectLines(before, after);
+  for (const DeletionOfObject& one : change.unwanted) details += DeletionLine(one);
   const base::SourceSpan& place = change.place();
   const std::string position =
       place.line == 0 ? "" : std::to_string(place.line) + ":" + std::to_string(place.column) + "  ";
@@ -312,6 +334,7 @@ doc::MapBuilder DiffDocument(const DiffReport& diff, base::Arena& arena) {
     SetPlaceMembers(change.place(), item);
     SetDecisionMembers(change.changes(), change.before ? &change.before->decision : nullptr,
                        change.after ? &change.after->decision : nullptr, item, arena);
+    if (!change.unwanted.empty()) item.Set("unwanted", DeletionsDocument(change.unwanted, arena));
     decisions.Add(item.Build(arena));
   }
   doc::ListBuilder workloads;

@@ -9,15 +9,36 @@
 #include <string>
 #include <vector>
 
+#include "background/triggers/model/deletion_table.h"
 #include "base/arena.h"
 #include "base/error.h"
 #include "doc/edit.h"
 #include "input/secrets.h"
 #include "project/findings/verdicts.h"
 #include "report/output.h"
+#include "report/results.h"
 #include "search/decision.h"
 
 namespace portcullis::cli {
+
+struct GeneratedObject {
+  report::ResourceId id;
+  std::string rule;  // a background::RuleId
+  bool has_random_content = false;
+};
+
+// Holds what the generate rules of either the old or the new policies do for one trigger.
+struct Generation {
+  std::vector<GeneratedObject> objects;
+  // The IDs of the rules that fail for the trigger, or that an exception exempts it from.
+  std::vector<std::string> rules_in_doubt;
+};
+
+// Says what happens to a synchronized object that the new policies do not generate.
+struct DeletionOfObject {
+  std::string object;
+  background::Deletion deletion;
+};
 
 // Holds the decision of either the old or the new policies about one object, with a source
 // location.
@@ -28,6 +49,7 @@ struct PlacedDecision {
   // The decision about a workload's Pods. It is set only if the workload's manifest is admitted but
   // its Pods would be rejected.
   std::optional<search::Decision> of_pods = {};
+  Generation generation = {};
 };
 
 struct DecisionChange {
@@ -36,6 +58,7 @@ struct DecisionChange {
   // `before` is unset for a new manifest, and `after` is unset for a removed one.
   std::optional<PlacedDecision> before;
   std::optional<PlacedDecision> after;
+  std::vector<DeletionOfObject> unwanted = {};
 
   // Returns how the two decisions differ. For a new or removed manifest, it reports only violations
   // and deletions, not mutated or generated objects.

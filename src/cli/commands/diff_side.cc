@@ -10,6 +10,7 @@
 #include <tuple>
 
 #include "cli/commands/diff_reuse.h"
+#include "cli/commands/diff_unwanted.h"
 #include "input/source_names.h"
 #include "pipeline/gate/finding_filter.h"
 #include "pipeline/session/validation_results.h"
@@ -253,7 +254,9 @@ ObjectResults DiffSide::ResultsOf(const std::string& file, const std::string& re
   MaskDecision(secrets, decision);
   base::SourceSpan place =
       locate(decision.objections.empty() ? std::string_view() : decision.objections.front().path);
+  Generation generation = GenerationOf(answer, decision);
   out.recorded = {args_.environment, file, {std::move(decision), std::move(place)}};
+  out.recorded.placed.generation = std::move(generation);
   return out;
 }
 
@@ -261,6 +264,8 @@ void DiffSide::Record(ObjectResults object) {
   ++results_.resources;
   results_.rows += object.verdicts.size();
   for (auto& [id, verdict] : object.verdicts) results_.verdicts.Add(id, std::move(verdict));
+  for (const GeneratedObject& one : object.recorded.placed.generation.objects)
+    results_.generating_rules[{args_.environment, one.id.ToString()}].insert(one.rule);
   results_.decisions[object.resource].push_back(std::move(object.recorded));
 }
 
@@ -288,6 +293,7 @@ DiffReport DiffSide::Compare(DiffSide& before, DiffSide& after) {
   std::ranges::stable_sort(out.decisions, {}, [](const DecisionChange& change) {
     return std::tie(change.place().file, change.place().line);
   });
+  PreviewDeletions(before, after, out);
   out.verdicts = project::Verdicts::Compare(before.results_.verdicts, after.results_.verdicts);
   project::DropRenamedVerdicts(out.verdicts, changed);
   return out;

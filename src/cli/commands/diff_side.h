@@ -34,6 +34,8 @@ struct DiffResults {
   project::Verdicts verdicts;
   std::map<std::string, std::vector<Recorded>> decisions;  // by resource
   std::vector<UncheckedPart> unchecked;                    // filled only with --since
+  // The IDs of the rules that generate an object, by its environment and its "Kind/namespace/name".
+  std::map<std::pair<std::string, std::string>, std::set<std::string>> generating_rules;
   std::size_t resources = 0;
   std::size_t rows = 0;
 };
@@ -78,6 +80,7 @@ class DiffSide {
   static DiffReport Compare(DiffSide& before, DiffSide& after);
 
   const Args& args() const { return args_; }
+  const DiffResults& results() const { return results_; }
   Session& session() { return session_; }
   DiagnosticSink& sink() { return sink_; }
   const DiffInputs& inputs() const { return inputs_; }
