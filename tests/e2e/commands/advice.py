@@ -84,8 +84,8 @@ def test_takeover_keeps_holds_and_passwords(site, ns):
         site.patch(one, {"data": {"v": "edited"}})
     site.remove(journal(0))  # as at a cut-over, whatever differs from its rule is then held
     replica = start(site, *flags)
-    held = sorted(f"ConfigMap {ns}/{one['metadata']['name']}" for one in made[::2])
-    becomes("the edits are held", lambda: backlog(site, "held"), held)
+    held = sorted(f"ConfigMap {ns}/{one['metadata']['name']}" for one in made[2::4])  # a password may have any value
+    becomes("the other edits are held", lambda: backlog(site, "held"), held)
 
     def identities():
         return [(uid_of(site, one), site.get(one)["data"]) for one in made]

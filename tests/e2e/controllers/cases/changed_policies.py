@@ -1,6 +1,6 @@
-"""A team changes its generate policies. What is still wanted stays, and no password changes unannounced."""
+"""A team changes its generate policies. What is still wanted stays, and no password changes."""
 
-import json
+import base64
 import shlex
 import time
 
@@ -17,7 +17,7 @@ from controllers.cases.common import (
     generates,
     generating,
     listed_items,
-    pause,
+    literal,
     settle,
     start,
     stop,
@@ -38,14 +38,6 @@ PASSWORD = thing("Secret", "db", stringData={"password": "{{random('[a-z]{16}')}
 BINDING = thing("RoleBinding", "team", version=RBAC + "/v1", **access("view", "ann"))
 NOTES = thing("ConfigMap", "notes", data={"v": "1"})
 PARTS = (CLAIM, PASSWORD, BINDING)
-
-
-def literal(value):
-    if isinstance(value, dict):
-        return "dyn({" + ", ".join(f"'{key}': {literal(one)}" for key, one in value.items()) + "})"
-    if isinstance(value, list):
-        return "dyn([" + ", ".join(map(literal, value)) + "])"
-    return f"dyn({value[2:-2] if value.startswith('{{') else json.dumps(value)})"
 
 
 def cel(name, ns, *parts):
@@ -94,7 +86,7 @@ def remove_triggers_in_turn(site, ns, parts):
         first, last = last, first
     site.remove(first)
     becomes(
-        "the other trigger inherits",
+        "the objects pass to the other trigger",
         lambda: {label_of(site, ns, part, "trigger-uid") for part in parts},
         {uid_of(site, last)},
     )
@@ -139,7 +131,7 @@ def test_each_kind_of_change(site, ns):
     remove_triggers_in_turn(site, ns, PARTS)
 
 
-def test_heirs_after_a_hand_over_by_label(site, ns):
+def test_a_failing_trigger_keeps_no_shared_binding(site, ns):
     """An older trigger for which the rule fails neither inherits the binding nor keeps it alive."""
     site.put(*BINDINGS, account("a", ns, team="x"), account("b", ns, team="x"), account("broken", ns))
     link = labels("by-hand", None, trigger=uid_of(site, account("a", ns)))
@@ -175,10 +167,9 @@ def test_a_split_that_excludes_the_trigger_of_a_shared_object(site, ns):
     site.put(*BINDINGS)
     replica = start(site, GRACE + "3s")
     site.enact(cel("old", ns, binding, NOTES))
-    for name in ("a", "b"):
-        site.put(account(name, ns))
-        expected = uid_of(site, account(name, ns))
-        becomes("the binding names its last trigger", lambda: label_of(site, ns, BINDING, "trigger-uid"), expected)
+    site.put(account("b", ns))
+    becomes("the binding exists", lambda: bool(found(site, ns, BINDING)), True)
+    site.put(account("a", ns))
     settle(replica)
     before = identities(site, ns, [BINDING])
     narrower = cel("new", ns, binding)
@@ -198,9 +189,9 @@ def test_a_shared_binding_beside_a_password(site, ns):
     site.put(*BINDINGS)
     replica = start(site)
     site.enact(cel("both", ns, PASSWORD, BINDING | access("view", "{{object.metadata.name}}")))
-    for name in ("a", "b"):
-        site.put(account(name, ns))
-        becomes("the binding is for the last trigger", user, name)
+    site.put(account("b", ns))
+    becomes("the binding is for the first trigger", user, "b")
+    site.put(account("a", ns))
     settle(replica, timers=1)
     before = identities(site, ns, [PASSWORD])
     site.remove(account("b", ns))
@@ -210,79 +201,43 @@ def test_a_shared_binding_beside_a_password(site, ns):
     check("the binding has no annotation left", not found(site, ns, BINDING)["metadata"].get("annotations"))
 
 
-def test_a_tenant_gets_only_what_no_successor_wants(site, ns):
+def test_a_tenant_neither_keeps_nor_takes_an_object(site, ns):
     site.put(*BINDINGS)
     replica = start(site, GRACE + "10s")
     site.enact(cel("old", ns, NOTES, BINDING))
     site.put(account("a", ns))
     settle(replica, timers=1)
-    before = identities(site, ns, [NOTES, BINDING])
+    before = identities(site, ns, [BINDING])
     site.enact(namespaced(classic("tenant", ns, NOTES, BINDING), ns))
     site.remove(cel("old", ns))
     becomes("the grace period begins", lambda: len(backlog(site, "deleting")), 2)
     site.enact(cel("new", ns, BINDING))
-    becomes("each has one", lambda: [label_of(site, ns, part) for part in (NOTES, BINDING)], ["tenant", "new"])
-    check("in place", identities(site, ns, [NOTES, BINDING]) == before)
-
-
-def test_a_merge_guesses_no_user(site, ns):
-    owner, editor = (
-        thing("ConfigMap", name, data={"v": "{{request.userInfo.username}}"}) for name in ("owner", "editor")
-    )
-    of_creator = cel("owner", ns, owner)
-    of_creator["spec"]["matchConstraints"] = rules("serviceaccounts", operations=["CREATE"])
-    replica = start(site, GRACE + "60s")
-    site.enact(of_creator, cel("editor", ns, editor))
-    site.put(account("a", ns))
-    site.patch(
-        account("a", ns), {"metadata": {"labels": {"a": "b"}}}, user={"username": "bob", "groups": ["system:masters"]}
-    )
-    becomes("the rules have different users", lambda: data_of(site, "editor", ns), {"v": "bob"})
-    settle(replica)
-    before = identities(site, ns, [owner, editor])
-    site.remove(of_creator)
-    site.remove(cel("editor", ns))
-    becomes("the grace period begins", lambda: len(backlog(site, "deleting")), 2)
-    site.enact(cel("merged", ns, owner, editor))
-    becomes(
-        "the merged rule says why it fails",
-        lambda: ["different requests" in item["detail"] for item in listed_items(site, "failed")],
-        [True],
-    )
-    site.remove(cel("merged", ns))
-    site.enact(classic("separate", ns, owner, editor))
-    becomes("separate rules take over", lambda: {label_of(site, ns, part) for part in (owner, editor)}, {"separate"})
-    settle(replica)
-    check("each keeps its user", identities(site, ns, [owner, editor]) == before)
+    becomes("a cluster-wide policy takes the binding over", lambda: label_of(site, ns, BINDING), "new")
+    check("in place", identities(site, ns, [BINDING]) == before)
+    becomes("the ConfigMap goes, although the tenant's rule names it", lambda: found(site, ns, NOTES), None)
 
 
 def test_edits_of_a_password_policy(site, ns):
+    def policy(password, host, *others):
+        return cel("db", ns, thing("Secret", "db", stringData={"password": password, "host": host}), *others)
+
+    def value(key):
+        return (o := found(site, ns, PASSWORD)) and base64.b64decode(o["data"][key]).decode()
+
     replica = start(site)
-    policy = generating("db", ns, "{'v': random('[a-z]{16}')}")
-    check("matching UPDATE gets a warning", "[CREATE]" in str(site.create(policy).warnings))
-    policy["spec"]["matchConstraints"] = rules("serviceaccounts", operations=["CREATE"])
-    check("which its advice ends", not site.create(policy).warnings)
-    site.enact(policy)
-    site.put(account("a", ns), account("b", ns))
-    settle(replica)
-    before = data_of(site, "db-a", ns)
-    policy["spec"]["matchConditions"].append({"name": "not-b", "expression": "object.metadata.name != 'b'"})
-    check("a narrower match is said to keep the values", "this edit keeps" in str(edit(site, policy).warnings))
-    becomes("it deletes the excluded object", lambda: data_of(site, "db-b", ns), None)
-    pause(site, replica)
-    policy["spec"]["webhookConfiguration"] = {"timeoutSeconds": 7}
-    edit(site, policy)
-    becomes("the leader has seen the edit", lambda: bool(backlog(site, "pending")), True)
+    site.enact(policy("{{random('[a-z]{16}')}}", "one", NOTES))
+    site.put(account("a", ns))
+    becomes("the Secret is generated", lambda: value("host"), "one")
+    drawn = value("password")
     stop(replica)
-    pause(site, position="on")
-    start(site)
-    check("the password outlasts both edits and a restart", before and data_of(site, "db-a", ns) == before)
-    policy["spec"]["generate"] = generating("db", ns, "{'v': random('[a-z]{20}')}")["spec"]["generate"]
-    for answer in (site.patch(policy, {"spec": policy["spec"]}, "?dryRun=All"), edit(site, policy)):
-        check(
-            "another template gets a warning", "can replace the random values" in str(answer.warnings), answer.warnings
-        )
-    becomes("and replaces the password", lambda: len(data_of(site, "db-a", ns)["v"]), 20)
+    site.patch(policy("", ""), {"spec": policy("{{random('[0-9]{20}')}}", "two", NOTES)["spec"]})
+    replica.start()
+    becomes("an edit without a leader changes the host", lambda: value("host"), "two")
+    check("another pattern draws no password", value("password") == drawn)
+    edit(site, cel("db", ns, CLAIM))
+    becomes("an object goes when it leaves the policy", lambda: found(site, ns, NOTES), None)
+    becomes("the Secret is listed instead", lambda: backlog(site, "unclaimed"), [f"Secret {ns}/db"])
+    check("and keeps its password, although the policy no longer calls `random`", value("password") == drawn)
 
 
 def test_fields_that_kyverno_has_applied(site, ns):

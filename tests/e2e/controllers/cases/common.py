@@ -220,6 +220,15 @@ def generates(name, namespace, /, values=None, match=None, rule=None, **generate
     )
 
 
+def literal(value):
+    """Returns the value as CEL. A string in double braces is an expression."""
+    if isinstance(value, dict):
+        return "dyn({" + ", ".join(f"'{key}': {literal(one)}" for key, one in value.items()) + "})"
+    if isinstance(value, list):
+        return "dyn([" + ", ".join(map(literal, value)) + "])"
+    return f"dyn({value[2:-2] if value.startswith('{{') else json.dumps(value)})"
+
+
 def generating(name, namespace, data):
     """The same as a GeneratingPolicy; `data` is CEL."""
     made = f"{{'apiVersion': dyn('v1'), 'kind': dyn('ConfigMap'), 'metadata': dyn({{'name': '{name}-' + object.metadata.name}}), 'data': dyn({data})}}"

@@ -1,4 +1,4 @@
-"""A generated object is deleted only for a cause that was observed, and only after the grace period unless that cause is its trigger."""
+"""A generated object that nobody wants is deleted at once if its trigger is the cause, and otherwise after the grace period."""
 
 import itertools
 import json
@@ -20,7 +20,6 @@ from controllers.cases.common import (
     generates,
     generating,
     restore,
-    rule_policy,
     settle,
     start,
     stop,
@@ -196,7 +195,7 @@ def test_an_applied_object_outlives_its_grace_period(site, ns):
     )
 
 
-def test_a_namespace_label_waits(site, ns):
+def test_a_namespace_label_deletes_at_once(site, ns):
     replica = start(site, GRACE + "1h")
     namespace = thing("Namespace", ns, None)
     site.patch(namespace, {"metadata": {"labels": {"selected": "yes"}}})
@@ -214,13 +213,7 @@ def test_a_namespace_label_waits(site, ns):
     site.patch(account("b", ns), account("b", ns, on="no"))
     becomes("a change of the trigger deletes at once", lambda: data_of(site, "selected-b", ns), None)
     site.patch(namespace, {"metadata": {"labels": {"selected": None}}})
-    settle(replica)
-    site.patch(account("a", ns), account("a", ns, other="label"))
-    becomes(
-        "one of the Namespace starts the grace period",
-        lambda: backlog(site, "deleting"),
-        [f"ConfigMap {ns}/selected-a"],
-    )
+    becomes("and so does one of its Namespace", lambda: data_of(site, "selected-a", ns), None)
 
 
 def test_restores_in_any_order(site, ns):
@@ -364,34 +357,29 @@ def test_source_is_no_downstream(site, ns):
     site.remove(thing("ConfigMap", "copied", "default"))
 
 
-def test_both_modes_of_kyverno_compat(site, ns):
+def test_the_prediction_deletes_the_clones_of_a_list(site, ns):
     for mode, flags in (("own", []), ("compat", ["--kyverno-compat"])):
         replica = start(site, *flags)
-        listed, old = (
+        policies = [
             clones_list(mode, ns, "default"),
             generates(mode + "-old", ns, V1, name=mode + "-kept", orphanDownstreamOnPolicyDelete=True),
-        )
-        witness = generates(mode + "-data", ns, V1)
+            generates(mode + "-data", ns, V1),
+        ]
+        names = mode, f"{mode}-kept", f"{mode}-data-{mode}"
         site.put(thing("ConfigMap", mode, "default", labels={"for": mode}, data=V1))
-        site.enact(listed, old, witness)
+        site.enact(*policies)
         site.put(account(mode, ns))
-        becomes(
-            "they generate",
-            lambda mode=mode: [data_of(site, name, ns) for name in (mode, f"{mode}-kept", f"{mode}-data-{mode}")],
-            [V1] * 3,
-        )
-        for policy in (listed, old, witness):
+
+        def contents(names=names):
+            return [data_of(site, name, ns) for name in names]
+
+        becomes("they generate", contents, [V1] * 3)
+        for policy in policies:
             site.remove(policy)
-        assert eventually(lambda mode=mode: data_of(site, f"{mode}-data-{mode}", ns) is None)
-        settle(replica, timers=2.5)
-        check(f"{mode}: a cloneList copy", data_of(site, mode, ns) == (None if flags else V1))
-        new = generates(mode + "-new", ns, V2, {"names": [mode]}, name=mode + "-kept", generateExisting=True)
-        site.enact(new)
-        settle(replica)
-        check(
-            f"{mode}: what a deleted rule left, after the grace period",
-            data_of(site, mode + "-kept", ns) == (V2 if flags else V1),
-        )
+        wanted = [None if flags else V1, V1, None]
+        becomes(f"{mode}: the deleted policies take their objects along", contents, wanted)
+        settle(replica, timers=1)
+        check(f"{mode}: and no others", contents() == wanted, contents())
         stop(replica)
 
 
@@ -465,139 +453,26 @@ def test_edited_rule_waits(site, ns):
     check("an update of the trigger has not cut it short", not deletions(replica), deletions(replica))
 
 
-def test_what_kyverno_keeps_is_kept(site, ns):
-    replica = start(site, "--exception-namespace=*")
-    selected = {"selector": {"matchLabels": {"on": "yes"}}}
-    namespaced = generating("namespaced", ns, "{'v': '1'}") | {"kind": "NamespacedGeneratingPolicy"}
-    namespaced["metadata"]["namespace"] = ns
-    namespaced["spec"]["generate"][0]["expression"] = namespaced["spec"]["generate"][0]["expression"].replace(
-        f"Apply('{ns}', ", "Apply("
-    )
-    namespaced["spec"]["matchConstraints"]["objectSelector"] = selected["selector"]
-    site.enact(
-        generates("plain", ns, V1, selected),
-        generates("excepted", ns, V1, selected),
-        namespaced,
-        generates("creates", ns, V1, selected | {"operations": ["CREATE"]}),
-        generates("updates", ns, V1, selected | {"operations": ["CREATE", "UPDATE"]}),
-    )
-    rules = ("creates", "excepted", "namespaced", "plain", "updates")
-
-    def left(trigger):
-        return [name for name in rules if data_of(site, f"{name}-{trigger}", ns)]
-
-    site.put(account("deleted", ns, on="yes"), account("changed", ns, on="yes"))
-    becomes("all generate", lambda: left("deleted") + left("changed"), [*rules, *rules])
-    loaded = replica.generation()
-    site.put(
-        thing(
-            "PolicyException",
-            "later",
-            ns,
-            "kyverno.io/v2",
-            spec={
-                "exceptions": [{"policyName": "excepted", "ruleNames": ["r"]}],
-                "match": {"any": [{"resources": {"kinds": ["ServiceAccount"], "names": ["deleted"]}}]},
-            },
-        )
-    )
-    assert eventually(lambda: replica.generation() > loaded)
-    settle(replica, timers=1.5)
-    site.remove(account("deleted", ns))
-    site.patch(account("changed", ns), account("changed", ns, on="no"))
-    kept = ["creates", "excepted", "namespaced", "updates"]
-    unmatched = [f"ConfigMap {ns}/{name}-changed" for name in ("creates", "namespaced")]
-    becomes(
-        "what no longer follows its rule is listed",
-        lambda: backlog(site, "unclaimed"),
-        sorted(unmatched + [f"ConfigMap {ns}/{name}-deleted" for name in kept]),
-    )
-    becomes(
-        "rules that match the requests delete",
-        lambda: [left("deleted"), left("changed")],
-        [kept, ["creates", "namespaced"]],
-    )
-    stop(replica)
-    replica.start()
-    settle(replica, timers=2.5)
-    check(
-        "the next leader keeps the others too",
-        [left("deleted"), left("changed")] == [kept, ["creates", "namespaced"]],
-        deletions(replica),
-    )
-    site.put(account("deleted", ns, on="yes"))
-    becomes(
-        "a new trigger takes them over",
-        lambda: backlog(site, "unclaimed"),
-        sorted([*unmatched, f"ConfigMap {ns}/excepted-deleted"]),
-    )
-
-
-def test_elements_and_selectors_delete_nothing(site, ns):
-    replica = start(site)
-    each = {
-        "list": "split(request.object.metadata.labels.envs, '.')",
-        "apiVersion": "v1",
-        "kind": "ConfigMap",
-        "name": "env-{{element}}",
-        "namespace": ns,
-        "data": {"data": V1},
-    }
-    selecting = generating("selecting", ns, "{'v': '1'}")
-    selecting["spec"]["matchConstraints"]["objectSelector"] = {"matchLabels": {"on": "yes"}}
-    site.enact(
-        rule_policy(
-            "loop",
-            ns,
-            {"selector": {"matchLabels": {"has": "envs"}}},
-            generate={"synchronize": True, "foreach": [each]},
-        ),
-        selecting,
-    )
-    names = ["env-dev", "env-qa", "selecting-a"]
-
-    def left():
-        return [name for name in [*names, "env-prod"] if data_of(site, name, ns)]
-
-    site.put(account("a", ns, has="envs", envs="dev.qa", on="yes"))
-    becomes("all are generated", left, names)
-    site.patch(account("a", ns), account("a", ns, envs="dev.prod", on="no"))
-    becomes("a new element generates", lambda: data_of(site, "env-prod", ns), V1)
-    settle(replica, timers=2.5)
-    check("and nothing is deleted", left() == [*names, "env-prod"], deletions(replica))
-    site.remove(account("a", ns))
-    becomes("the loop's objects go with the trigger", lambda: [name for name in left() if name.startswith("env-")], [])
-
-
-def test_a_kept_object_passes_to_another_trigger(site, ns):
+def test_a_shared_object_follows_one_trigger(site, ns):
     replica = start(site)
     site.enact(generates("p", ns, {"of": TRIGGER_NAME}, {"operations": ["CREATE"]}, name="shared"))
-    for name in ("first", "second"):
-        site.put(account(name, ns))
-        becomes("the newest trigger has it", lambda: data_of(site, "shared", ns), {"of": name})
+    site.put(account("first", ns))
+    becomes("the first trigger has it", lambda: data_of(site, "shared", ns), {"of": "first"})
+    site.put(account("second", ns))
     settle(replica)
-    site.remove(account("second", ns))
-    becomes("it follows the trigger that is left", lambda: data_of(site, "shared", ns), {"of": "first"})
+    check("a newer one does not take it", data_of(site, "shared", ns) == {"of": "first"})
+    site.remove(account("first", ns))
+    becomes("it follows the trigger that is left", lambda: data_of(site, "shared", ns), {"of": "second"})
     check("and was never deleted", not deletions(replica), deletions(replica))
 
 
 def test_a_terminating_trigger(site, ns):
-    for name, flags in (("own", []), ("compat", ["--kyverno-compat"])):
-        replica, policy, trigger = (
-            start(site, *flags),
-            generates(name, ns, V1, {"names": [name]}, name=name),
-            account(name, ns),
-        )
-        site.enact(policy)
-        site.put(trigger | {"metadata": trigger["metadata"] | {"finalizers": ["example.com/held"]}})
-        becomes("it generates", lambda name=name: data_of(site, name, ns), V1)
-        site.remove(trigger)
-        settle(replica)
-        becomes(
-            f"{name}: while a finalizer holds the trigger",
-            lambda name=name: data_of(site, name, ns),
-            None if flags else V1,
-        )
-        site.patch(trigger, {"metadata": {"finalizers": None}})
-        becomes(f"{name}: afterwards", lambda name=name: data_of(site, name, ns), None)
-        stop(replica)
+    replica, trigger = start(site, "--kyverno-compat"), account("a", ns)
+    site.enact(generates("p", ns, V1))
+    site.put(trigger | {"metadata": trigger["metadata"] | {"finalizers": ["example.com/held"]}})
+    becomes("it generates", lambda: data_of(site, "p-a", ns), V1)
+    site.remove(trigger)
+    settle(replica, timers=2)
+    check("the object stays while a finalizer holds the trigger", data_of(site, "p-a", ns) == V1)
+    site.patch(trigger, {"metadata": {"finalizers": None}})
+    becomes("and goes with it", lambda: data_of(site, "p-a", ns), None)

@@ -119,7 +119,7 @@ def test_a_removed_file_or_an_exclusion_deletes_nothing(site, ns):
     site.remove(excluded)
     site.remove(included)
     settle(replica)
-    becomes("and only that one is deleted", contents, [None, V1, V1])
+    becomes("only the objects of the loaded policy go with their triggers", contents, [None, None, V1])
 
 
 def test_synchronizing_keeps_fields_that_others_fill(site, ns):

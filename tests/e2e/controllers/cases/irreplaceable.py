@@ -8,19 +8,8 @@ import stage
 from framework.objects import grant, rules, thing
 from stage import check
 
-from controllers.cases.changed_policies import (
-    BINDING,
-    CLAIM,
-    NOTES,
-    PASSWORD,
-    cel,
-    classic,
-    edit,
-    found,
-    identities,
-    literal,
-)
-from controllers.cases.common import account, backlog, becomes, listed_items, settle, start, stop, stored
+from controllers.cases.changed_policies import BINDING, CLAIM, NOTES, PASSWORD, cel, classic, edit, found, identities
+from controllers.cases.common import account, backlog, becomes, listed_items, literal, settle, start, stop, stored
 from controllers.cases.revoked_access import BINDINGS, access
 
 

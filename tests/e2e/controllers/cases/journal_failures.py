@@ -23,7 +23,7 @@ from controllers.cases.common import (
     stored,
     writes,
 )
-from controllers.cases.holds import COMPAT, V1, V2
+from controllers.cases.holds import V1, V2
 from controllers.cases.recorded_requests import REQUEST_SHARDS, entries_of, fill_journal, user
 
 PARTS = {"checkpoint": [0], "origins": [1, 2, 3], "requests": [4, 5]}
@@ -133,23 +133,6 @@ def test_no_room_for_requesters_holds_up_no_request(site, ns):
     )
 
 
-def test_an_object_without_its_request_is_listed(site, ns):
-    def is_updated_by_a_request():
-        site.patch(account("a", ns), account("a", ns, at=str(time.time())))
-        time.sleep(0.5)
-        return data_of(site, "p-a", ns) != V1
-
-    start(site)
-    policy = generates("p", ns, V1)
-    site.enact(policy)
-    site.put(account("a", ns))
-    becomes("it is generated from the watch", lambda: data_of(site, "p-a", ns), V1)
-    site.patch(policy, generates("p", ns, {"v": "{{request.userInfo.username}}"}))
-    becomes("it is listed once the rule reads the requester", lambda: held(site, ns), ["p-a"])
-    assert eventually(is_updated_by_a_request)
-    becomes("until a request triggers the rule", lambda: held(site, ns), [])
-
-
 def test_every_rule_follows_or_says_so(site, ns):
     """Whatever else a rule matches and reads, its edit reaches the object of a CREATE, or that object is listed."""
     operations = (["CREATE"], ["CREATE", "UPDATE"], ["CREATE", "DELETE"], ["CREATE", "UPDATE", "DELETE"])
@@ -204,13 +187,13 @@ def test_a_requester_outlives_denied_writes(site, ns):
     check_synchronized(site, ns, "a")
 
 
-def cloning(name, ns, source="source"):
-    return generates(f"{name}-{ns}", ns, name="clone", clone={"namespace": ns, "name": source})
+def cloning(name, ns):
+    return generates(f"{name}-{ns}", ns, name="clone", clone={"namespace": ns, "name": "source"})
 
 
-def prepare_cut_over(site, ns, *flags):
+def prepare_cut_over(site, ns):
     """Leaves a clone and its trigger, but no policy, checkpoint or running replica."""
-    replica, source = start(site, *flags), thing("ConfigMap", "source", ns, data=V1)
+    replica, source = start(site), thing("ConfigMap", "source", ns, data=V1)
     site.put(source)
     site.enact(cloning("p", ns))
     site.put(account("a", ns))
@@ -241,84 +224,11 @@ def test_an_owed_clone_outlives_failed_writes(site, ns):
     becomes("and returns with it", lambda: data_of(site, "clone", ns), V1)
 
 
-def check_clone_is_held(site, ns, replica):
-    settle(replica, timers=2.5)
-    becomes("the next leader holds the clone", lambda: (held(site, ns), data_of(site, "clone", ns)), (["clone"], V1))
-
-
 def test_a_stale_clone_outlives_failed_writes(site, ns):
-    replica, source = prepare_cut_over(site, ns, COMPAT)
+    replica, source = prepare_cut_over(site, ns)
     site.patch(source, {"data": V2})
     resume_with_failing_marks(site, ns, replica)
     assert eventually(lambda: replica.proxy.rejected)
     replace_leader(replica)
-    check_clone_is_held(site, ns, replica)
-
-
-def check_detached_by(change, site, ns):
-    replica = start(site, COMPAT, GRACE + "1h")
-    site.put(*(thing("ConfigMap", name, ns, data=V1) for name in ("source", "other")))
-    site.enact(cloning("p", ns))
-    site.put(account("a", ns))
-    becomes("it is cloned", lambda: data_of(site, "clone", ns), V1)
-    replace_leader(replica)  # which stores the checkpoint
-    fail_writes(replica, "origins")
-    change()
-    assert eventually(lambda: replica.proxy.rejected)
-    replace_leader(replica)
-    site.remove(account("a", ns))
-    check_clone_is_held(site, ns, replica)
-
-
-def test_a_change_of_source_outlives_failed_writes(site, ns):
-    check_detached_by(lambda: site.patch(cloning("p", ns), cloning("p", ns, "other")), site, ns)
-
-
-def test_a_takeover_outlives_failed_writes(site, ns):
-    def rename():
-        site.enact(cloning("q", ns))
-        site.remove(cloning("p", ns))
-
-    check_detached_by(rename, site, ns)
-
-
-def test_missing_marks_draw_no_new_values(site, ns):
-    def policy(name):
-        return generates("p", ns, {"v": "{{ random('[a-z]{12}') }}"}, name=name, generateExisting=True)
-
-    replica = start(site, COMPAT)
-    site.enact(policy("old"))
-    site.put(account("a", ns))
-    assert eventually(lambda: data_of(site, "old", ns))
-    replace_leader(replica)  # which stores the checkpoint
-    fail_writes(replica, "origins")
-    site.patch(policy("old"), policy("new"))
-    assert eventually(lambda: replica.proxy.rejected and data_of(site, "new", ns))
-    settle(replica)
-    drawn = data_of(site, "new", ns)
-    replace_leader(replica)
-    check("the next leader keeps the value", data_of(site, "new", ns) == drawn)
-
-
-def test_a_takeover_that_waits_prevents_deletion(site, ns):
-    """So many triggers count as failed after a few attempts. The heir is the older rule."""
-    site.put(*(account(f"a{number}", ns) for number in range(160)))
-    time.sleep(1)  # timestamps have whole seconds, and the triggers must be older than the policies
-    replica, name = start(site, COMPAT), "of-{{request.object.metadata.name}}"
-    removed = generates("removed", ns, V1, name=name, generateExisting=True)
-    site.enact(generates("heir", ns, V1, name=name))
-    site.enact(removed)
-    assert eventually(lambda: data_of(site, "of-a159", ns))
-    settle(replica)
-    fail_writes(replica, "origins")
-    site.remove(removed)
-
-    def deletions():
-        return [call for call in writes(replica, "/configmaps/of-") if call[0] == "DELETE"]
-
-    check(
-        "the takeovers are listed as failed",
-        eventually(lambda: deletions() or len(backlog(site, "failed")) >= 160, 180),
-    )
-    time.sleep(8)  # the removed rule's next attempt
-    check("nothing is deleted", not deletions(), len(deletions()))
+    settle(replica, timers=2.5)
+    becomes("the next leader holds the clone", lambda: (held(site, ns), data_of(site, "clone", ns)), (["clone"], V1))

@@ -201,40 +201,20 @@ def test_triggers_of_the_cut_over(site, ns):
         data_of(site, "secret-redrawn", ns) == {"v": "second"},
         stored(site, redrawn),
     )
-    check("but a user's edit is undone", data_of(site, "secret-edited", ns) != {"v": "second"}, stored(site, edited))
+    check("or a user has set", data_of(site, "secret-edited", ns) == {"v": "second"}, stored(site, edited))
 
 
 def test_downstreams_in_our_own_namespace(site, ns):
-    policy = generates("own", "portcullis", {"v": "2"})
-    site.put(account("old", "portcullis"), policy)
+    site.put(account("old", "portcullis"), generates("own", "portcullis", {"v": "1"}))
     inherited = as_kyverno(site, "own", site.get(account("old", "portcullis")), "own-old", "portcullis", v="1")
     replica = start(site)
+    site.patch(generates("own", "portcullis"), generates("own", "portcullis", {"v": "2"}))
     becomes("it stays synchronized", lambda: data_of(site, "own-old", "portcullis"), {"v": "2"})
     site.remove(inherited)
     becomes("and is restored", lambda: data_of(site, "own-old", "portcullis"), {"v": "2"})
     site.put(account("new", "portcullis"))
     settle(replica)
     check("new triggers there generate nothing", not data_of(site, "own-new", "portcullis"))
-
-
-def test_downstreams_of_an_exempt_trigger(site, ns):
-    trigger = account("skip-old", ns)
-    site.put(trigger, generates("exempt", ns, {"v": "2"}))
-    inherited = as_kyverno(site, "exempt", site.get(trigger), "exempt-skip-old", ns, v="1")
-    replica = start(site, "--resource-filters=[ServiceAccount,*,skip-*]")
-    becomes("it stays synchronized", lambda: data_of(site, "exempt-skip-old", ns), {"v": "2"})
-    site.remove(inherited)
-    becomes("and is restored", lambda: data_of(site, "exempt-skip-old", ns), {"v": "2"})
-    site.put(account("skip-new", ns))
-    settle(replica)
-    check("new exempt triggers generate nothing", not data_of(site, "exempt-skip-new", ns))
-    site.remove(trigger)
-    settle(replica)
-    check(
-        "and it outlives its trigger, as in Kyverno",
-        data_of(site, "exempt-skip-old", ns) == {"v": "2"},
-        replica.log()[-2000:],
-    )
 
 
 def test_a_converted_policy(site, ns):

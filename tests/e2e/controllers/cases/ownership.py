@@ -139,15 +139,14 @@ def test_rules_that_read_their_downstreams(site, ns):
     site.put(account("a", ns))
     settle(replica)
     site.patch(account("a", ns), account("a", ns, unrelated="label"))
-    site.put(thing("ConfigMap", "unrelated", ns))
-    settle(replica, patience=30)
+    settle(replica, timers=2, patience=30)
     check(
         "create-if-absent survives an update of the trigger",
         data_of(site, "absent-a", ns) == V1 and "DELETE" not in verbs(replica, ns),
     )
     check(
         "a rule does not react to its own writes",
-        data_of(site, "counts-a", ns)["n"] == "3" and len(verbs(replica, ns)) < 10,
+        data_of(site, "counts-a", ns)["n"] in ("0", "1") and len(verbs(replica, ns)) <= 3,
         verbs(replica, ns),
     )
 

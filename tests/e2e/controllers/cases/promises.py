@@ -1,4 +1,4 @@
-"""The promises of safety.md and holds.md that the simulation cannot try, because they are about cleanup, resource filters or admission."""
+"""The promises of safety.md that the simulation cannot try, because they are about cleanup, resource filters or admission."""
 
 import json
 
@@ -142,24 +142,26 @@ def test_an_exempt_object_triggers_no_kind_of_policy(site, ns):
     check("the exempt one has triggered none", marks() == wanted, marks() - wanted)
 
 
-def test_the_objects_of_a_filtered_trigger_outlive_it(site, ns):
+def test_a_filtered_trigger_loses_nothing_while_it_exists(site, ns):
     def contents(trigger):
         return [data_of(site, f"{name}-{trigger}", ns) for name in ("classic", "own", "cel")]
 
-    replica = start(site, "--kyverno-compat")
-    site.enact(
-        generates("classic", ns, V1), in_namespace(generates("own", ns, V1), ns), generating("cel", ns, "{'v': '1'}")
-    )
-    site.put(*(triggers := [account("exempt", ns), account("plain", ns)]))
+    replica, selected = start(site), {"selector": {"matchLabels": V1}}
+    cel = generating("cel", ns, "{'v': '1'}")
+    cel["spec"]["matchConstraints"]["objectSelector"] = selected["selector"]
+    site.enact(generates("classic", ns, V1, selected), in_namespace(generates("own", ns, V1, selected), ns), cel)
+    site.put(*(triggers := [account("exempt", ns, **V1), account("plain", ns, **V1)]))
     becomes("all generate", lambda: contents("exempt") + contents("plain"), [V1] * 6)
     settle(replica)
     stop(replica)
-    replica = start(site, "--kyverno-compat", "--resource-filters=[ServiceAccount,*,exempt]")
+    replica = start(site, "--resource-filters=[ServiceAccount,*,exempt]")
     for trigger in triggers:
-        site.remove(trigger)
+        site.patch(trigger, {"metadata": {"labels": None}})
     becomes("the objects of the other trigger go", lambda: contents("plain"), [None] * 3)
     settle(replica, timers=2.5)
     check("these stay", contents("exempt") == [V1] * 3, contents("exempt"))
+    site.remove(account("exempt", ns))
+    becomes("until their trigger is deleted", lambda: contents("exempt"), [None] * 3)
 
 
 def test_a_tenants_cel_policy_spares_generated_objects_and_quotas(site, ns):

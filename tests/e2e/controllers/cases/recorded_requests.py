@@ -95,6 +95,28 @@ def test_recorded_requests(site, ns):
         check(f"{name} is not generated", data_of(site, name, ns) is None)
 
 
+def test_the_first_requester_stays(site, ns):
+    def label(name, by, **labels):
+        assert site.patch(account(name, ns), account(name, ns, **labels), user=user(by)).allowed
+
+    def owners():
+        return [data_of(site, f"owner-{name}", ns) for name in ("created", "labelled", "older")]
+
+    selected = {"selector": {"matchLabels": {"owned": "yes"}}}
+    site.put(account("older", ns, owned="yes"))
+    replica = start(site)
+    site.enact(generates("owner", ns, {"by": "{{request.userInfo.username}}"}, selected))
+    site.create(account("created", ns, owned="yes"), dry=False, user=user("ann"))
+    site.create(account("labelled", ns), dry=False, user=user("ann"))
+    label("labelled", "bob", owned="yes")
+    wanted = [{"by": "ann"}, {"by": "bob"}, None]
+    becomes("the requester is whoever made the trigger match", owners, wanted)
+    for name in ("created", "labelled", "older"):
+        label(name, "cy", n="1")
+    settle(replica)
+    check("a later update changes no owner, and makes none", owners() == wanted, owners())
+
+
 def test_a_request_waits_for_its_resource(site, ns):
     """Discovery lacks an aggregated API while its server is down."""
     replica = start(site)

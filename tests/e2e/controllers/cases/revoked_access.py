@@ -1,24 +1,21 @@
 """Access that a rule no longer grants goes away, and nothing else does."""
 
-import base64
-import gzip
-import json
-import shlex
-
 from framework.objects import RBAC, grant, mutating, rules, thing, validating
 from stage import check, require
 
 from controllers.cases.common import (
     GRACE,
     LABEL,
+    TRIGGER_NAME,
     account,
     backlog,
     becomes,
     data_of,
     generates,
-    journal,
-    listed_items,
+    generating,
+    literal,
     pause,
+    rule_policy,
     settle,
     start,
     stop,
@@ -41,8 +38,14 @@ def access(role, *users):
     }
 
 
-def binds(ns, role, match=None):
-    return generates("access", ns, match=match, apiVersion=RBAC + "/v1", kind="RoleBinding", data=access(role, "ann"))
+def binds(ns, role, match=None, user="ann", policy="access", **more):
+    target = {"apiVersion": RBAC + "/v1", "kind": "RoleBinding", "data": access(role, user)}
+    return generates(policy, ns, match=match, **target, **more)
+
+
+def binding_names(site, ns):
+    found = site.api.req("GET", f"/apis/{RBAC}/v1/namespaces/{ns}/rolebindings")[2]["items"]
+    return sorted(one["metadata"]["name"] for one in found)
 
 
 def binding_of(trigger, ns):
@@ -53,15 +56,72 @@ def role_of(site, ns):
     return (stored(site, binding_of("a", ns)) or {}).get("roleRef", {}).get("name")
 
 
-def has_ended(site, policy):
-    """Whether the checkpoint says that the grace period of the removed rule is over."""
-    packed = base64.b64decode(stored(site, journal(0))["data"]["checkpoint"])
-    records = json.loads(gzip.decompress(packed))["rules"]
-    return records.get(f"ClusterPolicy//{policy}/r", {}).get("ended")
-
-
 def on_bindings(*operations):
     return {"resourceRules": [rules("rolebindings", operations=operations)["resourceRules"][0] | {"apiGroups": [RBAC]}]}
+
+
+def test_each_kind_of_rule_revokes_at_once(site, ns):
+    def classic(name, match=None, **more):
+        return binds(ns, "view", selected | (match or {}), policy=name, **more)
+
+    def in_cel(name):
+        policy = generating(name, ns, "{}")
+        made = thing("RoleBinding", "{{'" + name + "-' + object.metadata.name}}", version=RBAC + "/v1")
+        expression = f"generator.Apply('{ns}', [{literal(made | access('view', 'ann'))}])"
+        policy["spec"]["generate"] = [{"expression": expression}]
+        policy["spec"]["matchConstraints"]["objectSelector"] = selected["selector"]
+        return policy
+
+    def names(trigger, *members):
+        named = [f"{policy['metadata']['name']}-{trigger}" for policy in policies]
+        return [*named, f"lead-{trigger}-{members[-1]}", *(f"member-{trigger}-{member}" for member in members)]
+
+    selected = {"selector": {"matchLabels": {"on": "yes"}}}
+    policies = [
+        classic("creates", {"operations": ["CREATE"]}),
+        classic("updates", {"operations": ["CREATE", "UPDATE"]}),
+        classic("by-user", rule={"exclude": {"any": [{"subjects": [{"kind": "User", "name": "nobody"}]}]}}),
+        in_cel("selector"),
+        namespaced(in_cel("tenant"), ns),
+    ]
+    members = "split(request.object.metadata.labels.members, '.')"
+    each = classic("member", name=f"member-{TRIGGER_NAME}-" + "{{element}}")["spec"]["rules"][0]["generate"]
+    del each["synchronize"]
+    site.put(*BINDINGS)
+    replica = start(site, GRACE + "1h")
+    site.enact(
+        *policies,
+        classic("lead", name=f"lead-{TRIGGER_NAME}-" + "{{" + members + "[-1]}}"),
+        rule_policy("member", ns, selected, generate={"synchronize": True, "foreach": [each | {"list": members}]}),
+    )
+    triggers = ("changed", "deleted", "unlabelled")
+    site.put(*(account(name, ns, on="yes", members="ann.bob") for name in triggers))
+    granted = sorted(name for trigger in triggers for name in names(trigger, "ann", "bob"))
+    becomes("all rules bind", lambda: binding_names(site, ns), granted)
+    settle(replica)
+    site.patch(account("changed", ns), account("changed", ns, members="ann.cy"))
+    site.remove(account("deleted", ns))
+    site.patch(account("unlabelled", ns), account("unlabelled", ns, on=None))
+    becomes("only the wanted bindings stay", lambda: binding_names(site, ns), sorted(names("changed", "ann", "cy")))
+
+
+def test_a_lookup_revokes_after_the_grace_period(site, ns):
+    approved = thing("ConfigMap", "approved", ns, data={"names": "a,b"})
+    rule = {
+        "context": [{"name": "approved", "configMap": {"name": "approved", "namespace": ns}}],
+        "preconditions": {
+            "all": [{"key": TRIGGER_NAME, "operator": "AnyIn", "value": "{{split(approved.data.names, ',')}}"}]
+        },
+    }
+    site.put(*BINDINGS, approved)
+    replica = start(site)
+    site.enact(binds(ns, "view", rule=rule), generates("notes", ns, V1, rule=rule))
+    site.put(account("a", ns), account("b", ns))
+    becomes("both are bound", lambda: binding_names(site, ns), ["access-a", "access-b"])
+    settle(replica)
+    site.patch(approved, {"data": {"names": "a"}})
+    becomes("whoever leaves the list loses the binding", lambda: binding_names(site, ns), ["access-a"])
+    becomes("the ConfigMap stays, and is listed", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/notes-b"])
 
 
 def test_a_binding_gets_its_new_role_despite_a_crash(site, ns):
@@ -111,13 +171,12 @@ def test_a_binding_gets_its_new_role_despite_a_crash(site, ns):
 
 def test_opting_out_keeps_content_but_no_access(site, ns):
     selected = {"selector": {"matchLabels": {"on": "yes"}}}
-    site.put(*BINDINGS, thing("ConfigMap", "source", ns, data=V1))
+    site.put(*BINDINGS, thing("Secret", "source", ns, stringData=V1))
     replica = start(site)
     site.enact(
         generates("data", ns, V1, selected),
-        generates("same", ns, V1, selected),
         binds(ns, "admin", selected),
-        generates("clone", ns, None, selected, clone={"namespace": ns, "name": "source"}),
+        generates("clone", ns, None, selected, kind="Secret", clone={"namespace": ns, "name": "source"}),
     )
     site.put(account("a", ns, on="yes"), account("b", ns, on="yes"))
     settle(replica, timers=1)  # timestamps have whole seconds
@@ -125,8 +184,7 @@ def test_opting_out_keeps_content_but_no_access(site, ns):
     def manifests(name):
         return [
             thing("ConfigMap", f"data-{name}", ns, data=V2),
-            thing("ConfigMap", f"same-{name}", ns, data=V1),
-            thing("ConfigMap", f"clone-{name}", ns, data=V2),
+            thing("Secret", f"clone-{name}", ns, data={"v": "Mg=="}),
             binding_of(name, ns) | access("admin", "ann", "bob"),
         ]
 
@@ -229,27 +287,18 @@ def test_a_loaded_rule_says_that_it_lacks_a_permission(site, ns):
 
 
 def test_an_object_without_its_request_outlives_a_renaming(site, ns):
-    site.put(account("a", ns))
-    old = [generates("owner", ns, REQUESTER), generates("plain", ns, V1)]
-    site.put(*old)
-    for name in ("owner", "plain"):
-        as_kyverno(site, name, site.get(account("a", ns)), f"{name}-a", ns, **V1)
-    replica = start(site)
-    last = generates("last", ns, REQUESTER, {"names": ["a"]})
-    site.enact(
-        last,
-        generates("other-trigger", ns, REQUESTER, {"kinds": ["Service"]}),
-        generates("other-kind", ns, kind="Secret", data={"type": "Opaque"}),
-    )
-    as_kyverno(site, "last", site.get(account("a", ns)), "last-a", ns, **V1)
-    settle(replica)
+    old = [generates(name, ns, REQUESTER) for name in ("renamed", "removed")]
+    site.put(account("a", ns), *old)
+    for name in ("renamed", "removed"):
+        as_kyverno(site, name, site.get(account("a", ns)), f"{name}-a", ns, by="ann")
+    replica, before = start(site), uid_of(site, thing("ConfigMap", "renamed-a", ns))
+    site.enact(generates("new", ns, REQUESTER, name="renamed-" + TRIGGER_NAME))
     for policy in old:
         site.remove(policy)
-    becomes("a rule that needs no request takes its object along", lambda: data_of(site, "plain-a", ns), None)
-    require("the other rule ends", lambda: has_ended(site, "owner"))
-    site.remove(last)
-    becomes("so does one without a successor", lambda: data_of(site, "last-a", ns), None)
-    becomes("the other object stays", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/owner-a"])
+    becomes("a rule without a successor takes its object along", lambda: data_of(site, "removed-a", ns), None)
+    settle(replica, timers=2)
+    kept = uid_of(site, thing("ConfigMap", "renamed-a", ns)), data_of(site, "renamed-a", ns)
+    check("the other object stays unchanged", kept == (before, {"by": "ann"}), kept)
 
 
 def test_a_removed_rule_says_that_it_lacks_a_permission(site, ns):
@@ -276,7 +325,7 @@ def test_a_removed_rule_says_that_it_lacks_a_permission(site, ns):
     )
 
 
-def test_a_later_policy_lists_old_clones(site, ns):
+def test_a_later_policy_takes_over_old_clones(site, ns):
     replica, source = start(site), thing("ConfigMap", "source", ns, data=V1)
     first, second = (
         generates(name, ns, name="clone", clone={"namespace": ns, "name": "source"}) for name in ("first", "second")
@@ -286,21 +335,13 @@ def test_a_later_policy_lists_old_clones(site, ns):
     site.put(account("a", ns))
     becomes("the rule clones", lambda: data_of(site, "clone", ns), V1)
     settle(replica)
-    replica.proxy.fail("/configmaps?", 403)
+    before = uid_of(site, thing("ConfigMap", "clone", ns))
     site.remove(first)
-    require("the rule ends", lambda: has_ended(site, "first"))
-    check("its end needs no permission", "the removed rule" not in replica.log())
-    replica.proxy.heal()
+    settle(replica, timers=3)
     site.enact(second)
     site.patch(source, {"data": V2})
-    becomes("the old clone is listed", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/clone"])
-    [clone] = require("the listed clone", lambda: listed_items(site, "unclaimed"))
-    site.kubectl(*shlex.split(clone["command"])[1:])
-    becomes(
-        "the listed command makes it follow its source",
-        lambda: (data_of(site, "clone", ns), backlog(site, "unclaimed")),
-        (V2, []),
-    )
+    becomes("the old clone follows its source again", lambda: data_of(site, "clone", ns), V2)
+    check("in place", uid_of(site, thing("ConfigMap", "clone", ns)) == before)
 
 
 def test_labels_on_another_kind_start_no_rule(site, ns):

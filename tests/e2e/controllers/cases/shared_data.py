@@ -3,10 +3,9 @@
 import itertools
 
 from framework.objects import thing
-from stage import check
+from stage import check, require
 
-from controllers.cases.changed_policies import edit
-from controllers.cases.common import LABEL, becomes, listed_items, rule_policy, settle, start, stop, stored, uid_of
+from controllers.cases.common import LABEL, becomes, rule_policy, settle, start, stop, triggers_command, uid_of
 from controllers.cases.irreplaceable import is_alive
 
 CLAIM = {"accessModes": ["ReadWriteMany"], "resources": {"requests": {"storage": "1Gi"}}}
@@ -24,55 +23,66 @@ def storage(ns, kinds, **metadata):
     return rule_policy("storage", ns, {"kinds": kinds}, generate=claim | {"synchronize": True, "data": data})
 
 
-def owner_of(site, claim):
-    return stored(site, claim)["metadata"]["labels"][LABEL + "trigger-uid"]
+def await_entry(site, claim):
+    """Waits until the leader says why the claim stays, or has deleted it."""
+    name = "{kind} {namespace}/{name}".format(kind=claim["kind"], **claim["metadata"])
+    require("the claim's entry", lambda: name in triggers_command(site, "list").stdout or not is_alive(site, claim))
 
 
-def waits_for(site, obstacle):
-    return any(obstacle in item.get("detail", "") for item in listed_items(site, "pending"))
+def check_passes_to(site, claim, uid, trigger):
+    def holder():
+        return site.get(claim)["metadata"].get("labels", {}).get(LABEL + "trigger-uid")
+
+    becomes(f"the claim passes to the {trigger['kind']}", holder, uid_of(site, trigger))
+    check("and keeps its data", is_alive(site, claim) and uid_of(site, claim) == uid)
+
+
+def share(site, ns, replica, holder, *others):
+    """Returns the claim, which names the first workload, and its UID."""
+    claim = thing("PersistentVolumeClaim", "files", ns)
+    site.put(holder)
+    becomes("the claim is generated", lambda: is_alive(site, claim), True)
+    site.put(*others)
+    settle(replica)
+    return claim, uid_of(site, claim)
 
 
 def test_a_rollout_keeps_a_shared_claim(site, ns):
-    claim, blue, green = thing("PersistentVolumeClaim", "files", ns), workload("blue", ns), workload("green", ns)
-    replica = start(site)
+    """The rule reads the requester, so it can tell what the new Deployment wants only from a recorded request."""
+    blue, green, replica = workload("blue", ns), workload("green", ns), start(site)
     site.enact(storage(ns, ["Deployment"], annotations={"by": "{{request.userInfo.username}}"}))
-    site.put(blue)
-    becomes("the claim is generated", lambda: is_alive(site, claim), True)
-    settle(replica)
-    # The claim is now older than its rule, so its deletion also starts a search among older triggers.
-    edit(site, storage(ns, ["Deployment"], annotations={"creator": "{{request.userInfo.username}}"}))
-    settle(replica)
-    before = uid_of(site, claim)
+    claim, before = share(site, ns, replica, blue)
     # The first read is the webhook's. After it, the leader cannot tell whether the request was accepted.
     reads = itertools.count()
     replica.proxy.fault = lambda target: 429 if "/deployments/green" in target and next(reads) > 0 else None
     site.put(green)
     site.remove(blue)
-    becomes("the deletion waits for that request", lambda: waits_for(site, "earlier requests"), True)
+    await_entry(site, claim)
     replica.proxy.heal()
-    becomes("the claim passes to the new Deployment", lambda: owner_of(site, claim), uid_of(site, green))
-    settle(replica)
-    check("and keeps its data", is_alive(site, claim) and uid_of(site, claim) == before)
+    check_passes_to(site, claim, before, green)
     site.remove(green)
     becomes("it goes with the last Deployment", lambda: is_alive(site, claim), False)
 
 
 def test_a_shared_claim_waits_for_a_throttled_list(site, ns):
-    claim, tool = thing("PersistentVolumeClaim", "files", ns), workload("tool", ns)
-    database = workload("database", ns, "StatefulSet")
-    replica = start(site)
+    tool, database, replica = workload("tool", ns), workload("database", ns, "StatefulSet"), start(site)
     site.enact(storage(ns, ["Deployment", "StatefulSet"]))
-    site.put(database)
-    becomes("the claim is generated", lambda: is_alive(site, claim), True)
-    site.put(tool)
-    becomes("the Deployment takes it over", lambda: owner_of(site, claim), uid_of(site, tool))
-    settle(replica)
-    before = uid_of(site, claim)
+    claim, before = share(site, ns, replica, tool, database)
     stop(replica)
     site.remove(tool)
     replica.proxy.fault = lambda target: 429 if "/statefulsets" in target and "labelSelector" not in target else None
     replica.start()
-    becomes("the deletion waits for the list", lambda: waits_for(site, "to be listed"), True)
+    await_entry(site, claim)
     replica.proxy.heal()
-    becomes("the claim returns to the StatefulSet", lambda: owner_of(site, claim), uid_of(site, database))
-    check("with its data", is_alive(site, claim) and uid_of(site, claim) == before)
+    check_passes_to(site, claim, before, database)
+
+
+def test_a_shared_claim_outlasts_a_late_watch(site, ns):
+    old, new, replica = workload("web", ns), workload("web", ns, "StatefulSet"), start(site)
+    site.enact(storage(ns, ["Deployment", "StatefulSet"]))
+    claim, before = share(site, ns, replica, old)
+    replica.proxy.stalled = {port for port, target in list(replica.proxy.watches.items()) if "/statefulsets?" in target}
+    assert replica.proxy.stalled
+    site.put(new)
+    site.remove(old)
+    check_passes_to(site, claim, before, new)

@@ -101,4 +101,4 @@ def test_a_label_that_goes_without_a_leader_revokes_at_once(site, ns):
     site.patch(account("a", ns), {"metadata": {"labels": {"member": None}}})
     start(site, GRACE + "1h")
     becomes("the binding is deleted", lambda: stored(site, binding_of("a", ns)), None)
-    becomes("the ConfigMap gets a grace period", lambda: backlog(site, "deleting"), [f"ConfigMap {ns}/settings-a"])
+    becomes("and so is the ConfigMap", lambda: stored(site, settings_of("a", ns)), None)

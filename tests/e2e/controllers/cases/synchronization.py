@@ -1,4 +1,4 @@
-"""A generated object follows its trigger, source and rule, and keeps its random values (docs/holds.md).
+"""A generated object follows its trigger, source and rule, and keeps its random values.
 
 Each test waits for an event that it names. To show that nothing happens, it waits for a witness: the last rule of the same policy,
 which runs after the others in the same job.
@@ -80,7 +80,7 @@ def update_until(site, trigger, what, has_happened):
     )
 
 
-def test_a_subresource_is_no_update(site, ns):
+def test_objects_follow_a_subresource_and_keep_their_password(site, ns):
     start(site, COMPAT)
     several = {
         "preconditions": {"all": [{"key": "{{request.object.spec.replicas}}", "operator": "GreaterThan", "value": 1}]}
@@ -90,34 +90,17 @@ def test_a_subresource_is_no_update(site, ns):
             ns, generates("password", ns, RANDOM, DEPLOYMENTS), generates("budget", ns, V1, DEPLOYMENTS, several)
         )
     )
-    recorders = [
-        hook["failurePolicy"]
-        for hook in site.registered()
-        if hook["name"].startswith("record") and "UPDATE" in hook["rules"][0]["operations"]
-    ]
-    check("the webhook that records updates fails open", recorders == ["Ignore"], site.registered())
-    site.put(deployment("scaled", ns), deployment("updated", ns))
-    becomes(
-        "all generate",
-        lambda: [data_of(site, f"witness-{name}", ns) for name in ("scaled", "updated")],
-        [{"v": "3/"}] * 2,
-    )
-    kept, drawn = (data_of(site, f"password-{name}", ns) for name in ("scaled", "updated"))
-    update_until(
-        site,
-        deployment("updated", ns),
-        "an update draws a new password",
-        lambda: data_of(site, "password-updated", ns) != drawn,
-    )
-    write_subresources(site, ns, "scaled")
-    check("those writes do not", data_of(site, "password-scaled", ns) == kept)
-    site.patch(deployment("updated", ns), {"spec": {"replicas": 1}})
-    becomes("an update deletes the budget", lambda: data_of(site, "budget-updated", ns), None)
-    becomes(
-        "after /scale its deletion is held",
-        lambda: (backlog(site, "held"), data_of(site, "budget-scaled", ns)),
-        ([f"ConfigMap {ns}/budget-scaled"], V1),
-    )
+    site.put(deployment("web", ns))
+    becomes("the budget is generated", lambda: data_of(site, "budget-web", ns), V1)
+    password, drawn = thing("ConfigMap", "password-web", ns), eventually(lambda: data_of(site, "password-web", ns))
+    write_subresources(site, ns, "web")
+    becomes("scaling deletes it", lambda: data_of(site, "budget-web", ns), None)
+    site.patch(deployment("web", ns), {"metadata": {"labels": V2}, "spec": {"replicas": 2}})
+    becomes("an update brings it back", lambda: data_of(site, "budget-web", ns), V1)
+    check("none of that changes the password", drawn and data_of(site, "password-web", ns) == drawn)
+    site.patch(password, {"metadata": {"annotations": {"backup": "daily"}}, "data": {"v": "by hand"}})
+    becomes("an edit is undone", lambda: stored(site, password)["metadata"].get("annotations"), None)
+    check("but a password that was set by hand stays", data_of(site, "password-web", ns) == {"v": "by hand"})
 
 
 def test_a_restart_rule_runs_once_for_each_request(site, ns):
@@ -141,31 +124,13 @@ def test_a_restart_rule_runs_once_for_each_request(site, ns):
     update_until(site, web, "an update does", lambda: mark() != first)
 
 
-def test_a_password_outlives_labels_and_annotations(site, ns):
-    start(site)
-    site.enact(with_witness(ns, generates("password", ns, RANDOM, DEPLOYMENTS | {"operations": ["CREATE"]})))
-    site.put(deployment("web", ns))
-    assert eventually(lambda: data_of(site, "password-web", ns))
-    password, drawn = thing("ConfigMap", "password-web", ns), data_of(site, "password-web", ns)
-    site.patch(deployment("web", ns), {"metadata": {"labels": V2}, "spec": {"replicas": 2}})
-    becomes("the rules have run for the update", lambda: data_of(site, "witness-web", ns), {"v": "2/"})
-    site.patch(password, {"metadata": {"annotations": {"backup": "daily"}}})
-    becomes("the annotation is removed", lambda: stored(site, password)["metadata"].get("annotations"), None)
-    check("the password is the same", data_of(site, "password-web", ns) == drawn)
-    site.patch(password, {"data": {"v": "edited"}})
-    check(
-        "an edit of its content is undone with a new one",
-        eventually(lambda: data_of(site, "password-web", ns) not in (drawn, {"v": "edited"})),
-    )
-
-
-def test_a_rotation_reaches_every_unedited_clone(site, ns):
+def test_a_rotation_reaches_every_clone(site, ns):
     source, clone = (
         thing("ConfigMap", "source", ns, labels={"app.kubernetes.io/managed-by": "kyverno"}, data=V1),
         {"namespace": ns, "name": "source"},
     )
     site.put(source, thing("ConfigMap", "settings", ns, data={"excludeUsernames": "backup-robot"}))
-    replica = start(site, COMPAT, f"--kyverno-config={ns}/settings")
+    start(site, COMPAT, f"--kyverno-config={ns}/settings")
     site.enact(
         generates("plain", ns, clone=clone),
         generates("named", ns, match={"operations": ["CREATE", "UPDATE"]}, clone=clone),
@@ -175,22 +140,9 @@ def test_a_rotation_reaches_every_unedited_clone(site, ns):
     becomes("all are cloned", lambda: [data_of(site, name, ns) for name in names], [V1] * 4)
     for name in ("plain-b", "named-b"):
         site.patch(thing("ConfigMap", name, ns), {"data": {"v": "edited"}})
-    becomes(
-        "only the edit under the rule with operations is held",
-        lambda: backlog(site, "held"),
-        [f"ConfigMap {ns}/named-b"],
-    )
+    becomes("edits are undone, also under `operations`", lambda: [data_of(site, name, ns) for name in names], [V1] * 4)
     site.patch(source, {"data": V2})
-    becomes("the others follow", lambda: [data_of(site, name, ns) for name in names], [V2, V2, V2, {"v": "edited"}])
-    named = (
-        eventually(
-            lambda: [line for line in replica.log().splitlines() if "edits of this rule's objects are undone" in line]
-        )
-        or []
-    )
-    check(
-        "the log names the rule whose edits Kyverno keeps", len(named) == 1 and "ClusterPolicy plain" in named[0], named
-    )
+    becomes("all follow the source", lambda: [data_of(site, name, ns) for name in names], [V2] * 4)
 
 
 def test_a_replaced_object_is_restored(site, ns):
