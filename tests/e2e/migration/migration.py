@@ -302,6 +302,7 @@ class Migration:
             day_two.play(self.cluster, self.stream)
 
     def hand_over(self) -> None:
+        day_two.edit_notes(self.cluster, self.stream)
         self.observe()
         if self.arguments.interrupt == "turn-back":
             self.turn_back_after_each_command()
@@ -311,21 +312,20 @@ class Migration:
             self.run("rollback.sh", once_within=4)
         self.run("cut-over.sh")
         self.run("uninstall.sh")
-        day_two.edit_a_password(self.cluster, self.stream)
+        self.stream.release_slow_team()
         # The command compares two plans, so it would also list the objects of a Namespace that is created between them.
         with self.stream.at_rest(PATIENCE):
             effects = json.loads(self.scripts.migrate("status", "--before=stop-predicting", "-o", "json").stdout)[
                 "effects"
             ]
         check(
-            "the last step names the held password and its rule",
-            {one["type"] for one in effects if "password" in one["subject"]} == {"held", "rule"},
+            "the last step names the held object",
+            "held" in {one["type"] for one in effects if "notes" in one["subject"]},
             effects,
         )
         self.run("stop-predicting.sh")
         check(
-            "the password stays held",
-            eventually(lambda: day_two.EDITED in day_two.listed(self.cluster), stage.PATIENCE),
+            "the object stays held", eventually(lambda: day_two.EDITED in day_two.listed(self.cluster), stage.PATIENCE)
         )
         check(
             "and `migrate status` counts it",

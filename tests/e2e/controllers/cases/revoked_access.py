@@ -61,8 +61,8 @@ def on_bindings(*operations):
 
 
 def test_each_kind_of_rule_revokes_at_once(site, ns):
-    def classic(name, match=None, **more):
-        return binds(ns, "view", selected | (match or {}), policy=name, **more)
+    def classic(policy, match=None, **more):
+        return binds(ns, "view", selected | (match or {}), policy=policy, **more)
 
     def in_cel(name):
         policy = generating(name, ns, "{}")

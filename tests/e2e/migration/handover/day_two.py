@@ -13,7 +13,7 @@ from migration.handover import material
 from migration.handover.stream import LEASES, Stream
 
 POLICIES = "/apis/kyverno.io/v1/clusterpolicies"
-EDITED = ("held", "Secret team-edited/password")
+EDITED = ("held", "ConfigMap team-edited/notes")
 
 
 def listed(cluster: WholeCluster) -> set[tuple[str, str]]:
@@ -28,12 +28,12 @@ def listed(cluster: WholeCluster) -> set[tuple[str, str]]:
     }
 
 
-def edit_a_password(cluster: WholeCluster, stream: Stream) -> None:
-    path = "/api/v1/namespaces/team-edited/secrets/password"
+def edit_notes(cluster: WholeCluster, stream: Stream) -> None:
+    """Kyverno does not undo this edit, because the rule names `operations`. So the cut-over holds it."""
+    path = "/api/v1/namespaces/team-edited/configmaps/notes"
     cluster.call("POST", "/api/v1/namespaces", thing("Namespace", "team-edited"))
-    cluster.require("the password", lambda: path in stream.objects)
-    cluster.call("PATCH", path, {"stringData": {"value": "edited"}})
-    cluster.require("its hold", lambda: EDITED in listed(cluster))
+    cluster.require("the notes", lambda: path in stream.objects)
+    cluster.call("PATCH", path, {"data": {"text": "edited"}})
 
 
 def pause(cluster: WholeCluster, is_paused: bool) -> None:

@@ -48,6 +48,8 @@ def basic() -> tuple[list[Object], list[Generated]]:
     }
     inventory = for_teams("inventory", data={"data": {"team": NAME}}, namespace="inventory")
     inventory["spec"]["rules"][0]["generate"]["name"] = NAME
+    notes = for_teams("notes", data={"data": {"text": "generated"}})
+    notes["spec"]["rules"][0]["match"]["any"][0]["resources"] |= {"names": ["team-edited"], "operations": ["CREATE"]}
     made = [
         classic("guard", match=STREAM | {"selector": {"matchLabels": {"bad": "yes"}}}),
         validating("cel-guard", NOT_BAD, match=rules("serviceaccounts") | IN_STREAM),
@@ -59,6 +61,7 @@ def basic() -> tuple[list[Object], list[Generated]]:
         for_teams("password", "Secret", data={"stringData": {"value": "{{ random('[a-z]{16}') }}"}}),
         for_teams("shared", also=("portcullis",), clone={"namespace": "sources", "name": "shared"}),
         inventory,
+        notes,
     ]
     maps = "/api/v1/namespaces/{}/configmaps/"
     return made, [

@@ -17,7 +17,7 @@ MAPS, ACCOUNTS = (f"/api/v1/namespaces/stream/{resource}" for resource in ("conf
 BAD = {"bad": "yes"}
 SLOW_TEAM = "team-slow"
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/portcullis/leases"
-HAND_OVER = 20  # seconds before and after a change of leader in which Portcullis may not see a deletion
+HAND_OVER = 20  # seconds before and after a change of leader in which neither engine may see a deletion
 KEPT_TEAMS = 6  # every second older one is deleted
 WATCHED = (
     "/api/v1/configmaps",
@@ -45,6 +45,7 @@ class Stream(threading.Thread):
         self.rounds = self.requests = self.level = 0
         self.teams: list[str] = []
         self.deleted: list[str] = []
+        self.terminating: set[str] = set()  # Namespaces that are emptied, but that a finalizer keeps
         self.faults: dict[str, list[str]] = {}
         self.objects: dict[str, Object] = {}  # generated ones, by path
         # Kyverno sometimes deletes an object with its trigger, takes that for drift, and creates it again. No engine then knows its trigger.
@@ -70,7 +71,7 @@ class Stream(threading.Thread):
             self.leader_changes.append(time.monotonic())
 
     def left_over(self) -> set[str]:
-        """The deleted Namespaces that may stay in the inventory. Portcullis holds a deletion whose cause no leader saw."""
+        """The deleted Namespaces that may stay in the inventory. Portcullis holds what nobody wants when it takes over."""
         return self.revived | {
             name
             for name, at in list(self.deleted_at.items())
@@ -93,7 +94,8 @@ class Stream(threading.Thread):
                 self.revived.add(name)
         if event == "DELETED":
             self.objects.pop(path, None)
-            if not {o["metadata"]["namespace"], name} & set(self.deleted):
+            namespace = o["metadata"]["namespace"]
+            if namespace not in self.terminating and not {namespace, name} & set(self.deleted):
                 self.fault("deleted", path)
             return
         self.objects[path] = o
@@ -147,8 +149,15 @@ class Stream(threading.Thread):
     def delete_slow_team(self) -> None:
         """It stays terminating, so the engine that comes next sees neither the request nor its end."""
         with self.in_round:
-            self.deleted.append(SLOW_TEAM)
+            self.terminating.add(SLOW_TEAM)
             self.send("DELETE", f"/api/v1/namespaces/{SLOW_TEAM}")
+
+    def release_slow_team(self) -> None:
+        """Its inventory may go only now, because a terminating trigger keeps its objects."""
+        with self.in_round:
+            for name in self.terminating:
+                self.deleted.append(name)
+                self.send("PATCH", f"/api/v1/namespaces/{name}", {"metadata": {"finalizers": None}})
 
     def run(self) -> None:
         while self.running.wait():
