@@ -24,6 +24,7 @@
 #include <string_view>
 #include <vector>
 
+#include "analysis/addresses.h"
 #include "doc/value.h"
 #include "policy/common/kinds.h"
 
@@ -131,6 +132,9 @@ struct Objects {
   std::string ns = {};
   // The name is empty if all objects of the resource are meant.
   std::string name = {};
+  // These two say how the object's `metadata.name` is built. They are unset in the lists of a Rule.
+  NamePattern name_pattern = {};
+  bool has_time_in_name = false;
   auto operator<=>(const Objects&) const = default;
 };
 
@@ -196,6 +200,8 @@ struct Rule {
   std::set<Objects> looked_up;
   // The objects that the rule's CEL expressions generate, or compute as targets.
   std::set<Objects> written;
+  // The places in which a generate rule can put objects.
+  std::set<Address> addresses;
   // The `roleRef` of each RoleBinding or ClusterRoleBinding that the rule builds.
   std::set<Objects> bound_roles;
   // The names of the GlobalContextEntries that the rule reads.

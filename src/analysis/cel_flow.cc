@@ -33,6 +33,67 @@ class CelReader {
 
   Flow Visit(cel::ExprId id) {
     const cel::Expr& expr = ast_.node(id);
+    const std::size_t time_uses = tracker_.time_uses;
+    Flow out = VisitNode(expr);
+    // One member of a map may have nothing to do with the time in another.
+    const bool is_member =
+        expr.kind == cel::ExprKind::kSelect ? VariableAt(id) == nullptr : expr.name == "_[_]";
+    if (is_member) tracker_.time_uses = time_uses;
+    out.has_time = tracker_.time_uses != time_uses;
+    out.pattern = PatternOf(id);
+    if (expr.kind != cel::ExprKind::kMap && !IsConversion(expr) && VariableAt(id) == nullptr)
+      out.name_pattern = {};
+    return out;
+  }
+
+ private:
+  bool IsConversion(const cel::Expr& expr) const {
+    return expr.kind == cel::ExprKind::kCall && expr.target == cel::kNoExpr &&
+           ast_.children(expr).size() == 1 && (expr.name == "dyn" || expr.name == "string");
+  }
+
+  // Returns the value of `variables.NAME`, or null for any other expression.
+  const Flow* VariableAt(cel::ExprId id) const {
+    const cel::Expr& expr = ast_.node(id);
+    if (expr.kind != cel::ExprKind::kSelect || GlobalName(expr.target) != "variables")
+      return nullptr;
+    const auto found = tracker_.scope.find("variables." + std::string(expr.name));
+    return found == tracker_.scope.end() ? nullptr : &found->second;
+  }
+
+  // Returns the steps of a plain field such as `object.metadata.labels['team']`, or none.
+  std::vector<std::string> FieldPathAt(cel::ExprId id) const {
+    const cel::Expr& expr = ast_.node(id);
+    if (!GlobalName(id).empty()) return {std::string(GlobalName(id))};
+    cel::ExprId parent = expr.target;
+    std::string_view step = expr.name;
+    if (expr.kind == cel::ExprKind::kCall && expr.name == "_[_]") {
+      const cel::Expr& key = ast_.node(ast_.children(expr).back().expr);
+      if (key.kind != cel::ExprKind::kConst || !key.value.is_string()) return {};
+      parent = ast_.children(expr).front().expr;
+      step = key.value.as_string();
+    } else if (expr.kind != cel::ExprKind::kSelect || expr.test_only) {
+      return {};
+    }
+    std::vector<std::string> out = FieldPathAt(parent);
+    if (!out.empty()) out.emplace_back(step);
+    return out;
+  }
+
+  NamePattern PatternOf(cel::ExprId id) const {
+    const cel::Expr& expr = ast_.node(id);
+    if (expr.kind == cel::ExprKind::kConst && expr.value.is_string())
+      return NamePattern::Text(expr.value.as_string());
+    if (const Flow* variable = VariableAt(id)) return variable->pattern;
+    if (IsConversion(expr)) return PatternOf(ast_.children(expr).front().expr);
+    if (expr.kind != cel::ExprKind::kCall || expr.name != "_+_")
+      return NamePattern::Field(FieldPathAt(id));
+    NamePattern out = PatternOf(ast_.children(expr).front().expr);
+    out.Append(PatternOf(ast_.children(expr).back().expr));
+    return out;
+  }
+
+  Flow VisitNode(const cel::Expr& expr) {
     switch (expr.kind) {
       case cel::ExprKind::kNone:
         return {};
@@ -56,7 +117,6 @@ class CelReader {
     }
   }
 
- private:
   // Returns the identifier at `id`, such as a library's name or `variables`. Returns "" if the node
   // is not an identifier, or a loop variable hides the name.
   std::string_view GlobalName(cel::ExprId id) const {
@@ -120,11 +180,15 @@ class CelReader {
     // count as used whole.
     tracker_.UseWhole(out);
     out.objects.clear();
+    out.name_pattern = members["name"].pattern;
+    out.has_time_in_name = members["name"].has_time;
     if (!members.contains("kind")) return out;
     for (const std::string& kind : members["kind"].texts) {
       out.objects.push_back({.api_version = members["apiVersion"].OnlyText(),
                              .kind = kind,
-                             .name = members["name"].OnlyText()});
+                             .name = members["name"].OnlyText(),
+                             .name_pattern = members["metadata"].name_pattern,
+                             .has_time_in_name = members["metadata"].has_time_in_name});
     }
     for (const Objects& role : members["roleRef"].objects) tracker_.rule.bound_roles.insert(role);
     return out;
@@ -202,6 +266,9 @@ class CelReader {
           out.objects.push_back({version, {}, resource, arg(3).OnlyText(), object});
       }
       for (const Objects& objects : out.objects) tracker_.AddLookUp(objects);
+      if (name == "resource.get") {
+        for (Objects& objects : out.objects) objects.name_pattern = arg(4).pattern;
+      }
       return out;
     }
     if (name == "globalContext.get") rule.global_entries.insert(arg(1).OnlyText());
@@ -295,7 +362,7 @@ class CelReader {
     if (expr.target != cel::kNoExpr) args.push_back(Visit(expr.target));
     for (const cel::Child& child : ast_.children(expr)) args.push_back(Visit(child.expr));
     const std::string name = NameOf(expr, args);
-    if (name.find_first_of("_@") != 0 && !name.ends_with('_')) tracker_.rule.calls.insert(name);
+    if (name.find_first_of("_@") != 0 && !name.ends_with('_')) tracker_.AddCall(name);
     if (args.empty() || name == "_&&_" || name == "_||_" || name == "!_" || name == "hasValue")
       return {};
     if (std::optional<Flow> result = LibraryCall(name, args)) {

@@ -8,6 +8,7 @@
 #include "go/text.h"
 #include "json/json.h"
 #include "model/field_names.h"
+#include "model/policy.h"
 #include "model/template_entries.h"
 #include "pattern/anchor.h"
 #include "policy/kyverno/cel/generating.h"
@@ -162,14 +163,39 @@ class RuleReader {
     for (yaml::Chunk chunk; splitter.Next(&chunk).value_or(false);) {
       const Value document = yaml::Parse(chunk.text, arena).value_or({});
       AddProducts({std::string(document.StringAt("kind"))});
-      Placeholders(document, written.StringAt("interpolate") == "cel");
+      const bool interpolates = written.StringAt("interpolate") == "cel";
+      Placeholders(document, interpolates);
       if (!chunk.has_content) continue;
       rule_.written.insert(
           {.api_version = std::string(document.StringAt("apiVersion")),
            .kind = std::string(document.StringAt("kind", kUnknown)),
            .ns = std::string(FieldOf(document, "metadata").StringAt("namespace"))});
+      const auto metadata = [&](std::string_view field) {
+        return Placeholders(FieldOf(FieldOf(document, "metadata"), field), interpolates);
+      };
+      const std::string_view kind = document.StringAt("kind");
+      const Flow name = metadata("name");
+      rule_.addresses.insert({schema::IsLabelValue(kind) && !kind.empty() ? std::string(kind) : "*",
+                              metadata("namespace").pattern, name.pattern, name.has_time});
       AddBoundRole(document);
     }
+  }
+
+  // `generation` is the `generate` of a classic rule, or an entry of its `foreach`.
+  void AddAddress(const Value& generation) {
+    const Flow ns = Data(FieldOf(generation, "namespace"));
+    // A `cloneList` keeps the kinds and names of its sources.
+    if (!doc::Items(model::CloneListOf(generation), "kinds").empty()) {
+      rule_.addresses.insert({.ns = ns.pattern});
+      return;
+    }
+    // A `generate` with loops names no object itself.
+    if (FieldOf(generation, "name").is_null() && FieldOf(generation, "data").is_null()) return;
+    const Flow name = Data(FieldOf(generation, "name"));
+    const std::string kind = Data(FieldOf(generation, "kind")).OnlyText();
+    const bool has_own_kind = doc::Member(FieldOf(generation, "data"), "kind") != nullptr;
+    rule_.addresses.insert(
+        {IsKnown(kind) && !has_own_kind ? kind : "*", ns.pattern, name.pattern, name.has_time});
   }
 
   void AddBoundRole(const Value& object) {
@@ -180,7 +206,7 @@ class RuleReader {
     }
   }
 
-  void Placeholders(const Value& value, bool interpolates) {
+  Flow Placeholders(const Value& value, bool interpolates) {
     if (value.is_list()) {
       for (const Value& item : value.as_list()) Placeholders(item, interpolates);
     } else if (value.is_map()) {
@@ -188,16 +214,17 @@ class RuleReader {
     }
     std::vector<policy::kyverno::Segment> segments;
     std::string error;
-    if (!value.is_string()) return;
+    if (!value.is_string()) return {};
     if (!interpolates || !policy::kyverno::SplitPlaceholders(value.as_string(), segments, error))
       segments = {{false, std::string(value.as_string())}};
+    Flow out{.pattern = NamePattern::Text("")};
     for (const policy::kyverno::Segment& segment : segments) {
-      if (segment.is_expression) {
-        tracker_.Cel(segment.text);
-      } else {
-        tracker_.Constant(Value::String(segment.text));
-      }
+      const Flow part = segment.is_expression ? tracker_.Cel(segment.text)
+                                              : tracker_.Constant(Value::String(segment.text));
+      out.pattern.Append(segment.is_expression ? part.pattern : NamePattern::Text(segment.text));
+      out.has_time = out.has_time || part.has_time;
     }
+    return out;
   }
 
   void ClassicFields(const Value& fields) {
@@ -238,6 +265,8 @@ class RuleReader {
         AddProducts(Data(FieldOf(map, "kinds")).constants);
       });
     }
+    if (key == "generate" || tracker_.place == "generate/foreach")
+      ForMaps(value, [&](const Value& map) { AddAddress(map); });
     if (key == "pattern" || key == model::field::kAnyPattern) {
       const Flow subject = tracker_.Variable(loops_ == 0 ? "object" : "element");
       if (!value.is_list()) return Pattern(value, subject);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "analysis/function_flags.h"
 #include "doc/path.h"
 #include "go/text.h"
 #include "json/json.h"
@@ -74,6 +75,9 @@ Flow Flow::Of(const doc::Value& constant) {
 Flow Flow::Nested(int depth) const {
   Flow out = *this;
   for (Nesting& nesting : out.nestings) nesting.depth += depth;
+  // A list that is filtered by the time has no time in its items.
+  out.has_time = out.has_time_in_name = false;
+  out.pattern = out.name_pattern = {};
   return out;
 }
 
@@ -150,6 +154,7 @@ Flow Tracker::Select(const Flow& from, std::string_view name) {
 Flow Tracker::Variable(std::string_view name) {
   if (const auto known = scope.find(name); known != scope.end()) {
     for (Flow::Entry* entry : known->second.reads) entry->second.places.insert(place);
+    if (known->second.has_time) ++time_uses;
     return known->second;
   }
   if (constexpr std::string_view kPrefix = "variables."; name.starts_with(kPrefix))
@@ -211,8 +216,18 @@ void Tracker::AddLookUp(const Objects& objects) {
 
 void Tracker::AddWritten(const Flow& objects, const Flow& ns) {
   if (objects.objects.empty()) rule.written.insert({std::string(kUnknown), std::string(kUnknown)});
-  for (const Objects& one : objects.objects)
+  if (objects.objects.empty() || objects.objects.size() >= kMaxParts)
+    rule.addresses.insert({.ns = ns.pattern});
+  for (const Objects& one : objects.objects) {
     rule.written.insert({one.api_version, one.kind, one.resource, ns.OnlyText()});
+    rule.addresses.insert({one.kind.empty() || !IsKnown(one.kind) ? "*" : one.kind, ns.pattern,
+                           one.name_pattern, one.has_time_in_name});
+  }
+}
+
+void Tracker::AddCall(std::string_view name) {
+  rule.calls.emplace(name);
+  if (FunctionReadsClock(name)) ++time_uses;
 }
 
 void Tracker::AddUrl(const Flow& url) {

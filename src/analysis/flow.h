@@ -45,6 +45,13 @@ struct Flow {
   bool is_patch = false;
   // True if the value may be something other than a field in `reads` or one of `constants`.
   bool is_computed = false;
+  // The next four are set anew for each expression, so Add and Join leave them alone.
+  NamePattern pattern = {};
+  // True if the value is computed from the current time.
+  bool has_time = false;
+  // If the value is a map literal, these two describe its member `name`.
+  NamePattern name_pattern = {};
+  bool has_time_in_name = false;
 
   static Flow Of(const doc::Value& constant);
   static Flow Of(Entry& read) { return {.reads = {&read}, .nestings = {{&read, 0}}}; }
@@ -82,6 +89,8 @@ class Tracker {
   void UseWhole(const Flow& value) const;
   void Enumerate(const Flow& value, bool by_position = false) const;
   Flow Constant(const doc::Value& value);
+  // Records a call of the function with this name.
+  void AddCall(std::string_view name);
   void AddLookUp(const Objects& objects);
   void AddWritten(const Flow& objects, const Flow& ns);
   void AddUrl(const Flow& url);
@@ -105,6 +114,8 @@ class Tracker {
   std::string place;
   // A hash of the rule's field that is being analysed. It is added to Read::fingerprint.
   std::size_t source = 0;
+  // Counts the uses of the clock, and of variables that are computed from it.
+  std::size_t time_uses = 0;
 
  private:
   void RecordRead(Flow::Entry& entry) const;

@@ -35,7 +35,10 @@ class JmespathReader {
       case Kind::kValueProjection:
       case Kind::kSubexpression:
       case Kind::kPipe: {
+        const std::size_t time_uses = tracker_.time_uses;
         Flow left = Visit(*node.children[0], current);
+        // One member of a map may have nothing to do with the time in another.
+        if (node.kind == Kind::kSubexpression) tracker_.time_uses = time_uses;
         const bool projects =
             node.kind == Kind::kFilterProjection || node.kind == Kind::kProjection;
         if (projects) {
@@ -93,7 +96,7 @@ class JmespathReader {
   Flow Combination(const jmespath::syntax::Node& node, const Flow* current) {
     using Kind = jmespath::syntax::Kind;
     const bool is_call = node.kind == Kind::kFunctionExpression;
-    if (is_call) tracker_.rule.calls.emplace(node.name);
+    if (is_call) tracker_.AddCall(node.name);
     Flow out;
     if (node.children.empty() && !is_call && current != nullptr) out.Add(*current);
     bool has_null = false;
@@ -152,19 +155,48 @@ Flow ReadPieces(Tracker& tracker, const std::vector<variables::Piece>& pieces,
   return out;
 }
 
+// Adds the steps of a plain field such as `request.object.metadata.name` to `path`. Returns false
+// for any other expression.
+bool AddFieldSteps(const jmespath::syntax::Node& node, std::vector<std::string>& path) {
+  using Kind = jmespath::syntax::Kind;
+  if (node.kind == Kind::kField) path.emplace_back(node.name);
+  return node.kind == Kind::kField ||
+         (node.kind == Kind::kSubexpression && AddFieldSteps(*node.children[0], path) &&
+          AddFieldSteps(*node.children[1], path));
+}
+
+NamePattern PatternOfPiece(const variables::Piece& piece) {
+  // A `$( )` reference is replaced before the variables are.
+  if (piece.hole.empty())
+    return piece.text.find("$(") == std::string::npos ? NamePattern::Text(piece.text)
+                                                      : NamePattern();
+  const std::vector<variables::Piece>& inner = piece.hole.front().pieces;
+  if (inner.size() != 1 || !inner.front().hole.empty()) return {};
+  const auto tree = jmespath::syntax::Parse(inner.front().text);
+  std::vector<std::string> path;
+  if (!tree.ok() || !AddFieldSteps((*tree)->root(), path) || path.front() != "request") return {};
+  return NamePattern::Field(std::move(path));
+}
+
 }  // namespace
 
 Flow Tracker::Query(std::string_view text, const Flow* current) {
-  return ReadPieces(*this, variables::ScanText(text).pieces, current);
+  const std::size_t uses = time_uses;
+  Flow out = ReadPieces(*this, variables::ScanText(text).pieces, current);
+  out.has_time = time_uses != uses;
+  return out;
 }
 
 Flow Tracker::Template(std::string_view text) {
   if (text.empty()) return Constant(doc::Value::String(text));
-  Flow out{.texts = {""}};
+  Flow out{.texts = {""}, .pattern = NamePattern::Text("")};
+  const std::size_t uses = time_uses;
   for (const variables::Piece& piece : variables::ScanText(text).pieces) {
+    out.pattern.Append(PatternOfPiece(piece));
     out.Append(piece.hole.empty() ? Constant(doc::Value::String(piece.text))
                                   : ReadPieces(*this, piece.hole.front().pieces, nullptr));
   }
+  out.has_time = time_uses != uses;
   return out;
 }
 

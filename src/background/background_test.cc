@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "analysis/deletions.h"
 #include "background/catalog.h"
 #include "background/excluded_users.h"
 #include "background/reports/results.h"
@@ -50,15 +51,15 @@ class Background : public testing::Test {
   base::Arena arena_;
 };
 
-TEST_F(Background, DeletesOnlyWhereKyvernoAlwaysDoes) {
-  using enum Deletes;
+TEST_F(Background, KyvernosDeletionsDependOnOperationsAndUsers) {
+  using enum analysis::Deletes;
   const auto of = [&](const std::string& blocks, const std::string& spec = {}) {
-    const TriggerRule rule =
-        ReadTriggerRules(Json(R"({"kind":"Policy","metadata":{"name":"p"},"spec":{)" + spec +
-                              R"("rules":[{"name":"r","generate":{"synchronize":true},)" + blocks +
-                              "}]}}"))
-            .at(0);
-    return std::pair(rule.with_trigger, rule.after_update);
+    const Value policy = Json(arena_.CopyString(
+        R"({"kind":"Policy","metadata":{"name":"p"},"spec":{)" + spec +
+        R"("rules":[{"name":"r","generate":{"synchronize":true},)" + blocks + "}]}}"));
+    const Value rule = doc::Items(MapAt(policy, "spec"), "rules").front();
+    return std::pair(analysis::DeletesOn(Operation::kDelete, policy, rule),
+                     analysis::DeletesOn(Operation::kUpdate, policy, rule));
   };
   const auto pods = [](const std::string& operations) {
     return R"({"resources":{"kinds":["Pod"],"operations":[)" + operations + "]}}";
@@ -79,20 +80,32 @@ TEST_F(Background, DeletesOnlyWhereKyvernoAlwaysDoes) {
             std::pair(kSometimes, kSometimes));
 }
 
-TEST_F(Background, NamespacedGeneratingPoliciesDeleteNothing) {
-  const auto of = [&](const std::string& kind, const std::string& more = {}) {
-    return ReadTriggerRules(Json(R"({"kind":")" + kind +
-                                 R"(","metadata":{"name":"p"},"spec":{"evaluation":{)" + more +
-                                 R"("synchronize":{"enabled":true}}}})"))
-        .at(0);
+TEST_F(Background, OperationsOrAPreconditionLimitARuleToCreations) {
+  const auto is_for_create_alone = [&](const std::string& operations, const std::string& more) {
+    return ReadTriggerRules(
+               Json(R"({"kind":"ClusterPolicy","metadata":{"name":"p"},"spec":{"rules":[{"name":"r",
+                   "generate":{"synchronize":true},"match":{"resources":{"kinds":["Pod"],
+                   "operations":[)" +
+                    operations + "]}}" + more + "}]}}"))
+        .at(0)
+        .is_for_create_alone;
   };
-  EXPECT_EQ(of("GeneratingPolicy").with_trigger, Deletes::kAlways);
-  EXPECT_FALSE(of("GeneratingPolicy").orphans);
-  EXPECT_EQ(of("GeneratingPolicy", R"("admission":{"enabled":false},)").with_trigger,
-            Deletes::kNever);
-  EXPECT_EQ(of("NamespacedGeneratingPolicy").with_trigger, Deletes::kNever);
-  EXPECT_EQ(of("NamespacedGeneratingPolicy").after_update, Deletes::kNever);
-  EXPECT_TRUE(of("NamespacedGeneratingPolicy").orphans);
+  const auto precondition = [](const std::string& operations) {
+    return R"(,"preconditions":{"all":[{"key":"{{request.operation}}","operator":"AnyIn","value":[)" +
+           operations + "]}]}";
+  };
+  EXPECT_FALSE(is_for_create_alone("", ""));
+  EXPECT_TRUE(is_for_create_alone(R"("CREATE")", ""));
+  EXPECT_TRUE(is_for_create_alone("", precondition(R"("CREATE")")));
+  EXPECT_FALSE(is_for_create_alone(R"("CREATE","UPDATE")", ""));
+  EXPECT_FALSE(is_for_create_alone("", precondition(R"("CREATE","UPDATE")")));
+}
+
+TEST_F(Background, ATimeInANameTurnsSynchronizeOff) {
+  const std::string generate = R"("generate":{"synchronize":true,"kind":"ConfigMap",)";
+  EXPECT_FALSE(Rule(generate + R"x("name":"at-{{time_now_utc()}}"})x").synchronizes);
+  EXPECT_TRUE(
+      Rule(generate + R"x("name":"n","data":{"data":{"at":"{{time_now_utc()}}"}}})x").synchronizes);
 }
 
 TEST_F(Background, EmptyMembersDoNotChangeTheTypeOfARule) {
@@ -106,7 +119,6 @@ TEST_F(Background, EmptyMembersDoNotChangeTheTypeOfARule) {
   const TriggerRule generation = Rule(R"("mutate":{},"generate":{"name":"n",)" + no_sources + "}");
   EXPECT_TRUE(generation.generates);
   EXPECT_FALSE(generation.has_sources);
-  EXPECT_TRUE(generation.has_one_target);
 }
 
 TEST_F(Background, OrphaningIsNoEditOfARule) {
@@ -132,21 +144,20 @@ TEST_F(Background, OrphaningIsNoEditOfARule) {
   }
 }
 
-TEST_F(Background, OnlyPreconditionsOnTheTriggerAreSteady) {
-  const auto is_unsteady = [&](const std::string& query) {
-    return Rule(R"("generate":{"synchronize":true,"name":"{{random('a')}}{{request.operation}}"},
-        "context":[{"name":"copy","variable":{"jmesPath":"request.object.data"}}],
+TEST_F(Background, PreconditionsOnTheTriggerNeedNoRequest) {
+  const auto with_key = [&](const std::string& query) {
+    return Rule(R"("generate":{"synchronize":true,"name":"{{request.userInfo.username}}"},
         "preconditions":{"all":[{"operator":"Equals","value":"a","key":"{{)" +
-                query + R"(}}"}]})")
-        .has_unsteady_conditions;
+                query + R"(}}"}]})");
   };
   for (const std::string query : {"request.object.metadata.labels.a || ''", "request.namespace",
-                                  "length(request.object.spec.containers[?name == 'a'])"})
-    EXPECT_FALSE(is_unsteady(query)) << query;
-  for (const std::string query : {"request.operation || 'BACKGROUND'", "request.userInfo.username",
-                                  "serviceAccountName", "request.oldObject.data", "copy", "copy.a",
-                                  "images.containers.a.tag", "time_now()", "to_string(request)"})
-    EXPECT_TRUE(is_unsteady(query)) << query;
+                                  "request.operation || 'BACKGROUND'"})
+    EXPECT_FALSE(with_key(query).has_request_conditions) << query;
+  for (const std::string query :
+       {"request.userInfo.username", "serviceAccountName", "request.oldObject.data"})
+    EXPECT_TRUE(with_key(query).has_request_conditions) << query;
+  EXPECT_EQ(with_key("request.object.metadata.labels.a").condition_fields.back(),
+            (std::vector<std::string>{"metadata", "labels", "a"}));
 }
 
 TEST_F(Background, KubeletsWriteOnlyTheirOwnObjects) {
@@ -229,6 +240,9 @@ TEST_F(Background, UpdatesThatWouldDrawValuesAreRecordedButNeverDenied) {
   EXPECT_TRUE(random.WantsRecord(Operation::kUpdate, ""));
   EXPECT_FALSE(random.NeedsRecord(Operation::kUpdate, ""));
   EXPECT_FALSE(random.WantsRecord(Operation::kCreate, ""));
+  // A synchronized rule keeps its values.
+  EXPECT_FALSE(Rule(R"x("generate":{"synchronize":true,"name":"{{random('[a-z]{4}')}}"})x")
+                   .WantsRecord(Operation::kUpdate, ""));
   EXPECT_FALSE(Rule(R"("generate":{"name":"n"})").WantsRecord(Operation::kUpdate, ""));
 }
 
@@ -288,7 +302,7 @@ TEST_F(Background, CheckpointVersion1StaysReadable) {
   const std::string stored =
       R"({"version":1,"start":1,"rules":{"ClusterPolicy//p/r":{"apiVersion":"kyverno.io/v1",)"
       R"("uid":"u","since":{"time":2,"resourceVersion":3},"resourceVersion":4,"digest":5,)"
-      R"("matchDigest":6,"deletes":true,"clonesList":false}},)"
+      R"("matchDigest":6,"deletes":true,"listsObjects":true,"clonesList":false}},)"
       R"("handled":{"/api/v1/pods":{"time":7,"resourceVersion":8}}})";
   EXPECT_EQ(Checkpoint::Parse(stored)->ToJson(), stored);
   EXPECT_FALSE(Checkpoint::Parse(R"({"version":2})").ok());

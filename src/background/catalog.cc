@@ -5,11 +5,11 @@
 #include <span>
 
 #include "analysis/analysis.h"
+#include "analysis/deletions.h"
 #include "analysis/random_values.h"
 #include "background/cluster/objects.h"
-#include "background/name_patterns.h"
+#include "base/text.h"
 #include "json/json.h"
-#include "model/field_names.h"
 #include "model/policy.h"
 #include "policy/common/verdict.h"
 #include "policy/kyverno/cel/facts.h"
@@ -50,22 +50,6 @@ std::vector<std::int64_t> EqualDigests(const policy::FollowUp& follow_up, bool i
   return out;
 }
 
-void SetValueDigests(const policy::FollowUp& follow_up, bool is_classic, TriggerRule& out) {
-  base::Arena arena;
-  const Value rule = is_classic ? follow_up.written : follow_up.definition;
-  out.content_digest =
-      static_cast<std::int64_t>(HashOf(analysis::WithoutSyncSettings(rule, is_classic, arena)));
-  out.values_digest = HashOf(analysis::PartsBehindValues(rule, is_classic, arena));
-}
-
-std::int64_t TargetDigest(const Value& generate) {
-  std::vector<Value> parts;
-  constexpr std::string_view kFields[] = {"apiVersion", "kind",  "namespace",
-                                          "name",       "clone", model::field::kCloneList};
-  for (const std::string_view field : kFields) parts.push_back(FieldAt(generate, {field}));
-  return static_cast<std::int64_t>(HashOf(Value::List(parts)));
-}
-
 // Turns a field into a wildcard pattern. An unset field becomes "*", and so does everything from
 // the first variable on.
 std::string WildcardFor(std::string_view field) {
@@ -99,34 +83,6 @@ bool IsConstantSelector(const Value& part) {
   });
 }
 
-// Returns true if the rule's preconditions depend on more than the trigger object, such as the
-// clock, a random value or the requesting user. Reading `images` or any context entry counts too:
-// when Kyverno evaluates the old version of an updated trigger, it reuses the values that it
-// computed for the new version.
-bool HasUnsteadyConditions(const Value& rule) {
-  base::Arena arena;
-  doc::ListBuilder lookups;
-  for (const Value& entry : doc::Items(rule, "context")) {
-    const std::string_view name = entry.StringAt("name");
-    lookups.Add(MapWithoutUnset(
-        arena, {{"name", name.substr(0, name.find('.'))}, {"apiCall", Value::EmptyMap()}}));
-  }
-  const analysis::Rule conditions = analysis::ClassicRule(
-      Value::EmptyMap(),
-      MapWithoutUnset(arena, {{"context", lookups.Build(arena)},
-                              {"preconditions", FieldAt(rule, {"preconditions"})}}));
-  const auto is_steady = [](const auto& entry) {
-    const auto& [path, read] = entry;
-    // A lookup that appears in only one place is defined, but never read.
-    if (path == "lookup") return read.places.size() == 1;
-    if (path == "request") return !read.is_operand && !read.is_indexed;
-    return (path.substr(0, path.find('/')) == "object" && !read.is_image) ||
-           path == "request/namespace" || path == "request/name";
-  };
-  return conditions.ReadsClock() || conditions.IsRandom() ||
-         !std::ranges::all_of(conditions.reads, is_steady);
-}
-
 // Returns true if Kyverno fails to list the policy's targets or triggers. Kyverno sends an empty
 // selector as "<none>", which the API server rejects (pkg/background/mpol/processor.go,
 // pkg/policy/gpol.go).
@@ -144,42 +100,62 @@ bool IsUnlistedInKyverno(const policy::PolicyKind& kind, const Value& spec) {
          (is_empty("objectSelector") || (!kind.namespaced && is_empty("namespaceSelector")));
 }
 
-// Sets `names_operations` and `tells_apart` from the `match` and `exclude` of a classic rule.
+// Sets what the `match` and `exclude` of a classic rule say.
 void ReadFilters(const Value& rule, TriggerRule& out) {
   using policy::kyverno::classic::Filter;
-  std::vector<Filter> by_metadata;
   for (const std::string_view block : {"match", "exclude"}) {
     const auto compiled = policy::kyverno::classic::Block::Compile(MapAt(rule, block));
     for (const Filter& filter : compiled.filters()) {
       out.names_operations = out.names_operations || !filter.operations.empty();
-      if (filter.has_selector || filter.has_namespace_selector || !filter.annotations.empty())
-        by_metadata.push_back(filter);
+      out.has_request_conditions = out.has_request_conditions || filter.names_users();
+      out.has_conditions = out.has_conditions || filter.has_selector ||
+                           filter.has_namespace_selector || !filter.annotations.empty();
     }
   }
-  if (by_metadata.empty()) return;
-  out.tells_apart = [filters = std::move(by_metadata)](const Value& before, const Value& after) {
-    const auto differs = [&](const auto& selector) {
-      return selector.Matches(LabelsOf(before)) != selector.Matches(LabelsOf(after));
-    };
-    return std::ranges::any_of(filters, [&](const Filter& filter) {
-      return (filter.has_selector && differs(filter.selector)) ||
-             (filter.has_namespace_selector && before.StringAt("kind") == "Namespace" &&
-              differs(filter.namespace_selector)) ||
-             (!filter.annotations.empty() &&
-              !doc::DataEqual(FieldAt(before, {"metadata", "annotations"}),
-                              FieldAt(after, {"metadata", "annotations"})));
-    });
-  };
 }
 
-// Returns the hash of the rule without its `generate`. A classic rule with several targets keeps
-// that part, because a `foreach` has preconditions of its own.
-std::uint64_t ConditionsDigest(const policy::FollowUp& follow_up, const TriggerRule& rule) {
-  if (!rule.is_cel() && !rule.has_one_target) return HashOf(follow_up.definition);
-  base::Arena arena;
-  const doc::Path generate = rule.is_cel() ? doc::Path{"generate"} : doc::Path{0, "generate"};
-  return HashOf(
-      doc::RemoveAt(arena, follow_up.definition, generate).value_or(follow_up.definition));
+// Sets what the expressions of a generate rule say.
+void ReadExpressions(const analysis::Rule& rule, TriggerRule& out) {
+  out.addresses.assign(rule.addresses.begin(), rule.addresses.end());
+  // Each run of such a rule wants another object, so there is nothing to follow.
+  if (std::ranges::any_of(out.addresses, &analysis::Address::has_time)) out.synchronizes = false;
+  out.names_requester = analysis::GeneratesRequester(rule);
+  out.reads_operation = rule.has_unknown_reads || rule.reads.contains("request/operation") ||
+                        rule.ReadsWhole("request");
+  const Value spec = MapAt(rule.document, "spec");
+  const auto has_selector = [&](std::string_view name) {
+    return MapAt(MapAt(spec, "matchConstraints"), name).size() != 0;
+  };
+  const bool has_expressions =
+      !FieldAt(rule.spec, "preconditions").is_null() ||
+      !doc::Items(spec, "matchConditions").empty() ||
+      !doc::Items(MapAt(spec, "webhookConfiguration"), "matchConditions").empty();
+  out.has_conditions = out.has_conditions || has_expressions || has_selector("objectSelector") ||
+                       has_selector("namespaceSelector");
+  if (!has_expressions) return;
+  for (const auto& [path, read] : rule.reads) {
+    if (!analysis::IsReadIn(rule, path,
+                            {"preconditions", "matchConditions", "webhookConfiguration"}))
+      continue;
+    std::vector<std::string> steps = doc::ParsePointer("/" + path).value_or({""});
+    const bool is_of_request = steps[0] == "request" && steps.size() > 1 && steps[1] != "name" &&
+                               steps[1] != "namespace" && steps[1] != "operation";
+    out.has_request_conditions = out.has_request_conditions || is_of_request ||
+                                 steps[0] == "oldObject" || steps[0].starts_with("serviceAccount");
+    if (steps[0] == "object" && steps.size() > 1)
+      out.condition_fields.emplace_back(steps.begin() + 1, steps.end());
+  }
+  out.has_request_conditions = out.has_request_conditions || rule.has_unknown_reads;
+}
+
+// A classic rule can say so in its `operations`, or in a precondition.
+bool IsForCreateAlone(const analysis::Rule& rule) {
+  if (analysis::DeletesOn(Operation::kUpdate, rule.document, rule.spec) ==
+      analysis::Deletes::kNever)
+    return true;
+  if (!analysis::IsReadIn(rule, "request/operation", {"preconditions"})) return false;
+  const analysis::Texts& compared = rule.reads.at("request/operation").constants;
+  return compared.contains("CREATE") && !compared.contains("UPDATE");
 }
 
 // Builds the TriggerRule for one generate or mutate-existing rule. `reads` says which inputs the
@@ -194,47 +170,36 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
   out.kind = RuleKindOf(kind.name);
   out.id = RuleId(kind.name, ns, MetadataField(document, "name"), out.name);
   out.digest = static_cast<std::int64_t>(HashOf(follow_up.definition));
-  if (out.generates) out.equal_digests = EqualDigests(follow_up, kind.has_rules);
-  if (out.generates) out.generated_kinds = ReadGeneratedKinds(document, follow_up.written);
-  if (out.generates && out.is_volatile) {
-    SetValueDigests(follow_up, kind.has_rules, out);
-    if (kind.has_rules) reads = policy::kyverno::classic::ReadsOfRule(follow_up.written);
-    out.is_random = reads.random;
-    out.reads_clock = reads.clock;
-  }
   out.match_digest = static_cast<std::int64_t>(HashOf(follow_up.match));
-  out.conditions_digest = ConditionsDigest(follow_up, out);
   out.could_follow_watch = out.follows_watch();
   if (kind.has_rules) ReadFilters(follow_up.written, out);
   out.is_unlisted = IsUnlistedInKyverno(kind, MapAt(document, "spec"));
   out.has_target_expression =
       !MapAt(MapAt(document, "spec"), "targetMatchConstraints").StringAt("expression").empty();
-  // Kyverno looks for the objects that a NamespacedGeneratingPolicy generated under a name that
-  // their labels do not have, so it deletes none.
-  const bool finds_none = kind.namespaced && kind.verb == policy::Verb::kGenerate;
-  out.orphans = out.orphans || finds_none;
-  if (finds_none || !out.on_requests) {
-    out.with_trigger = out.after_update = Deletes::kNever;
+  if (!out.generates) return out;
+
+  out.equal_digests = EqualDigests(follow_up, kind.has_rules);
+  out.generated_kinds = ReadGeneratedKinds(document, follow_up.written);
+  if (out.is_volatile) {
+    if (kind.has_rules) reads = policy::kyverno::classic::ReadsOfRule(follow_up.written);
+    out.is_random = reads.random;
+    out.reads_clock = reads.clock;
+  }
+  if (!kind.has_rules) {
+    for (const analysis::Rule& rule : analysis::RulesOf(document)) ReadExpressions(rule, out);
+    // The analysis could not follow the policy.
+    if (out.addresses.empty()) out.addresses.emplace_back();
     return out;
   }
-  out.with_trigger = analysis::DeletesOn(Operation::kDelete, document, follow_up.written);
-  out.after_update = analysis::DeletesOn(Operation::kUpdate, document, follow_up.written);
-  if (kind.has_rules) {
-    out.target_digest = TargetDigest(MapAt(follow_up.written, "generate"));
-    out.has_unsteady_conditions = out.synchronizes && HasUnsteadyConditions(follow_up.written);
-    const model::Rule decoded = model::DecodeRule(follow_up.written);
-    out.has_loops = decoded.generate.has_loops;
-    out.source_patterns = SourcePatternsOf(decoded.generate);
-    for (const model::Generation& part : decoded.generate.parts())
-      out.name_patterns.push_back(PatternOfName(part.value.StringAt("name")));
-    const Value selector = FieldAt(decoded.generate.clone_list.value, {"selector"});
-    if (selector.is_map() && IsConstantSelector(selector) && !out.has_loops &&
-        doc::Items(follow_up.written, "context").empty())
-      out.source_selector = json::ToString(selector);
-  }
-  out.can_stop_generating = out.synchronizes && out.after_update == Deletes::kAlways &&
-                            (!kind.has_rules || out.tells_apart != nullptr ||
-                             !FieldAt(follow_up.written, {"preconditions"}).is_null());
+  const analysis::Rule analysed = analysis::ClassicRule(document, follow_up.written);
+  ReadExpressions(analysed, out);
+  out.is_for_create_alone = IsForCreateAlone(analysed);
+  const model::Rule decoded = model::DecodeRule(follow_up.written);
+  out.source_patterns = SourcePatternsOf(decoded.generate);
+  const Value selector = FieldAt(decoded.generate.clone_list.value, {"selector"});
+  if (selector.is_map() && IsConstantSelector(selector) && !decoded.generate.has_loops &&
+      doc::Items(follow_up.written, "context").empty())
+    out.source_selector = json::ToString(selector);
   return out;
 }
 
@@ -372,33 +337,26 @@ bool TriggerRule::NeedsRecord(Operation operation, std::string_view subresource)
 bool TriggerRule::WantsRecord(Operation operation, std::string_view subresource) const {
   if (!on_requests || operation != Operation::kUpdate || NeedsRecord(operation, subresource))
     return false;
-  return subresource.empty() ? is_volatile || deletes_on_record : !watches_updates();
-}
-
-// Kyverno refreshes only the `data` of a classic rule (pkg/policy/generate.go). Without a request,
-// it also has no operation or user to match (pkg/background/common/context.go).
-bool TriggerRule::RerunsInKyverno() const {
-  if (!runs_in_background) return false;
-  return is_cel() || ((!has_sources || on_existing) && !names_operations && !reads_requester &&
-                      !has_unsteady_conditions);
-}
-
-std::string_view WhenKyvernoKeepsEdits(const TriggerRule& rule, bool has_doubts) {
-  if (!rule.synchronizes || rule.is_volatile || rule.names_operations) return {};
-  if (rule.is_cel())
-    return rule.is_unlisted ? "after a restart, or once the object has been restored"
-                            : "once the object has been deleted and restored";
-  if (rule.reads_requester || rule.has_unsteady_conditions)
-    return "if the rule matches only with a user or an operation";
-  if (rule.has_sources)
-    return "if the source is a generated object, or the edit may be exempt from admission";
-  if (!rule.runs_in_background) return "if the edit may be exempt from admission";
-  return has_doubts ? "if the rule has taken the object over, or has had another target" : "";
+  return !watches_updates();
 }
 
 bool TriggerRule::CanGenerate(std::string_view group, std::string_view kind_name) const {
   return std::ranges::any_of(
       generated_kinds, [&](const GeneratedKind& one) { return one.Matches(group, kind_name); });
+}
+
+bool Fits(const analysis::Address& address, const Value& trigger, const ObjectRef& object) {
+  return base::WildcardMatch(address.kind, object.resource->kind) &&
+         (!object.resource->namespaced ||
+          base::WildcardMatch(address.ns.For(trigger), object.ns)) &&
+         base::WildcardMatch(address.name.For(trigger), object.name);
+}
+
+bool TriggerRule::CouldName(const Value& trigger, const ObjectRef& object) const {
+  // Only the kinds of a loaded rule are resolved.
+  return (policy == nullptr || CanGenerate(object.resource->group, object.resource->kind)) &&
+         std::ranges::any_of(
+             addresses, [&](const analysis::Address& one) { return Fits(one, trigger, object); });
 }
 
 bool TriggerRule::CanGenerateRbac() const {
@@ -435,13 +393,8 @@ std::vector<TriggerRule> ReadTriggerRules(const Value& policy) {
   return out;
 }
 
-bool RunsInBackground(const Value& policy) {
-  base::Arena arena;
-  return !NeedsRequests(policy::kyverno::classic::FactsOf(policy, arena));
-}
-
 Catalog::Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot> snapshot,
-                 bool spares_users, bool predicts_kyverno)
+                 bool spares_users)
     : snapshot_(std::move(snapshot)), files_(builder.context()) {
   webhooks::ResourceRuleCache resources(*snapshot_->types);
   for (const engine::PolicySet::Member& member : snapshot_->policies->families()) {
@@ -453,10 +406,8 @@ Catalog::Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot
         param_kinds_.emplace(param.api_version, param.kind);
     }
   }
-  for (TriggerRule& rule : rules_) {
+  for (TriggerRule& rule : rules_)
     rule.reads_requester = rule.reads_requester || (spares_users && !rule.generates);
-    rule.deletes_on_record = predicts_kyverno && rule.can_stop_generating;
-  }
   AddAttachments(builder.policies());
 }
 

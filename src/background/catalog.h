@@ -20,11 +20,10 @@
 #include <utility>
 #include <vector>
 
-#include "analysis/deletions.h"
+#include "analysis/addresses.h"
 #include "background/attachment.h"
 #include "background/cluster/named_versions.h"
 #include "background/generated_kinds.h"
-#include "background/triggers/model/object_decision.h"
 #include "controllers/selection.h"
 #include "engine/snapshot.h"
 #include "webhooks/needs.h"
@@ -32,7 +31,6 @@
 
 namespace portcullis::background {
 
-using analysis::Deletes;
 using policy::RuleType;
 
 struct PolicyEntry {
@@ -86,57 +84,43 @@ struct TriggerRule : policy::FollowUpRule {
   // The values that `digest` would have with each spelling and value of
   // orphanDownstreamOnPolicyDelete.
   std::vector<std::int64_t> equal_digests;
-  // The hash of a generate rule with random values, without the settings that only say when the
-  // rule runs or deletes, such as `synchronize`. It is 0 for other rules.
-  std::int64_t content_digest = 0;
-  // The hash of the parts of the rule whose change makes it draw new random values. The journal
-  // does not store this hash.
-  std::uint64_t values_digest = 0;
   std::int64_t match_digest = 0;
-  // The hash of all parts of the rule that can decide whether it applies to a trigger. The journal
-  // does not store this hash.
-  std::uint64_t conditions_digest = 0;
-  // A hash of the kind, name and clone source in the `generate` block of a classic rule.
-  std::int64_t target_digest = 0;
   // A hash of the classic exceptions that name the rule's policy.
   std::uint64_t exceptions_digest = 0;
   std::vector<match::Rule> resources;
   std::vector<GeneratedKind> generated_kinds;  // resolved only in a Catalog
   std::vector<SourcePattern> source_patterns;  // of a classic rule
-  // Wildcard patterns for the names of the objects that a classic rule generates.
-  std::vector<std::string> name_patterns;
+  // Where a generate rule can put objects.
+  std::vector<analysis::Address> addresses;
+  // The paths of the trigger's fields that the conditions of a generate rule read, such as
+  // {"metadata", "labels", "team"}. They have no list indexes.
+  std::vector<std::vector<std::string>> condition_fields;
   // The selector of the rule's cloneList as JSON. It is set only if the selector is constant and
   // the rule lists nothing else.
   std::string source_selector;
-  Deletes with_trigger = Deletes::kAlways;
-  // Says whether Kyverno deletes a generated object that an update of its trigger makes obsolete.
-  Deletes after_update = Deletes::kAlways;
   bool is_random = false;    // it is a generate rule that may call `random`
   bool reads_clock = false;  // it is a generate rule that may read the time
-  // True if the rule has a `foreach`. Kyverno keeps what an element of that loop has generated.
-  bool has_loops = false;
-  bool names_operations = false;  // it is classic, and has `operations` in `match` or `exclude`
-  // True if the rule's preconditions read more than the trigger. When they turn false, Kyverno
-  // deletes the generated objects only if the preconditions hold for the old trigger in that same
-  // request (pkg/engine/background.go).
-  bool has_unsteady_conditions = false;
+  // The next five are for generate rules.
+  //
+  // True if a selector or condition can make an existing trigger begin or cease to match.
+  bool has_conditions = false;
+  // True if whether the rule applies can depend on the requester or on `oldObject`.
+  bool has_request_conditions = false;
+  bool reads_operation = false;
+  bool names_requester = false;      // the generated objects depend on the requester
+  bool is_for_create_alone = false;  // it is classic, and never applies to an update
+  bool names_operations = false;     // it is classic, and has `operations` in `match` or `exclude`
   // True if the rule itself could work from a watch alone. An exception or an excluded user may
   // still make it need recorded requests.
   bool could_follow_watch = false;
   // Kyverno fails to list the targets of this MutatingPolicy, or a GeneratingPolicy's triggers.
   bool is_unlisted = false;
   bool has_target_expression = false;  // a MutatingPolicy computes its targets from the trigger
-  // Returns true if the rule's `match` or `exclude` can tell two versions of a trigger apart. It is
-  // set only for a classic rule that selects by labels or annotations.
-  std::function<bool(const doc::Value& before, const doc::Value& after)> tells_apart;
-  bool can_stop_generating = false;  // an update of the trigger can end the generation
-  // The next three fields are set only in a Catalog.
+  // The next two fields are set only in a Catalog.
   //
   // True if the policy is cluster-wide and the rule's own text reads the requesting user.
   bool needs_trigger_read = false;
   bool runs_in_background = false;  // Kyverno runs it without a request too
-  // With --kyverno-compat, an update of the trigger deletes only if its request was recorded.
-  bool deletes_on_record = false;
 
   bool is_cel() const { return kind == RuleKind::kCel; }
   // Returns true if a watch shows all that the rule needs to know about creations and updates.
@@ -147,15 +131,13 @@ struct TriggerRule : policy::FollowUpRule {
   // to a subresource, which must not draw new random values. A synchronized rule runs anyway, and
   // keeps its values.
   bool watches_updates() const { return follows_watch() && (synchronizes || !is_volatile); }
-  // Returns true if the rule uses a recorded update only to learn which request made a change that
-  // the watch shows.
-  bool TakesUpdatesAsEvidence() const { return follows_watch() && synchronizes; }
+  // Returns true if a synchronized rule needs a request that it has stored for the trigger.
+  bool needs_request() const { return reads_requester || reads_old_object; }
+  // Returns true if that is the trigger's last matching request, and false if it is the first.
+  bool follows_last_request() const { return reads_old_object || !on_create; }
   // Returns true if the rule names `resource`, and its policy may act in the request's namespace.
   bool Covers(const match::AdmissionRequest& request,
               const match::GroupVersionResource& resource) const;
-  // Returns true if Kyverno is sure to run the rule again when the rule or its clone source is
-  // edited.
-  bool RerunsInKyverno() const;
   // Returns true if the version of the rule with the digest `other` does the same for each trigger.
   bool WorksAs(std::int64_t other) const;
   // Returns true if the rule matches DELETE or a subresource. No stored object stands for such a
@@ -164,14 +146,19 @@ struct TriggerRule : policy::FollowUpRule {
   // Returns true if the rule synchronizes what it generates for a CREATE or UPDATE of a whole
   // object. The rule may match other requests too.
   bool FollowsStoredTriggers() const;
+  // Returns true if the rule's objects are deleted once nobody wants them.
+  bool DeletesObjects() const { return synchronizes && !MatchesEvents(); }
   // Returns true if the webhook must record such a request, so that the leader can run the rule.
   bool NeedsRecord(match::Operation operation, std::string_view subresource) const;
   // Returns true if recording such a request is useful but not required. If the recording fails,
-  // the request is admitted, and the rule keeps its random values and deletes nothing.
+  // the request is admitted, and the rule does not run for it.
   bool WantsRecord(match::Operation operation, std::string_view subresource) const;
   // Returns true if the rule can generate objects of this kind. On other kinds, the rule's labels
   // prove nothing, because any user may write them.
   bool CanGenerate(std::string_view group, std::string_view kind_name) const;
+  // Returns true if the rule could generate this object for the trigger, as far as its text tells.
+  // A null `trigger` stands for any.
+  bool CouldName(const doc::Value& trigger, const ObjectRef& object) const;
   // Returns true if the rule can generate an RBAC role or role binding.
   bool CanGenerateRbac() const;
   // Returns true if the rule named in a result is this rule, or its autogen variant for a Pod
@@ -182,6 +169,9 @@ struct TriggerRule : policy::FollowUpRule {
   }
 };
 
+// Returns true if the object can be at this address. A null `trigger` stands for any.
+bool Fits(const analysis::Address& address, const doc::Value& trigger, const ObjectRef& object);
+
 // Returns the ID of a rule, such as "ClusterPolicy//defaults/add-quota".
 std::string RuleId(std::string_view kind, std::string_view ns, std::string_view policy,
                    std::string_view rule);
@@ -189,13 +179,6 @@ std::string RuleId(std::string_view kind, std::string_view ns, std::string_view 
 // Their fields `policy` and `resources` are unset, and the rules of a CEL policy count as reading
 // the whole request.
 std::vector<TriggerRule> ReadTriggerRules(const doc::Value& policy);
-// Returns true if Kyverno runs the rules of this classic policy without a request.
-bool RunsInBackground(const doc::Value& policy);
-
-// Returns the end of the sentence "Kyverno keeps an edit of a generated object ...", for a rule
-// under which --kyverno-compat undoes the edit. Returns "" if both behave alike. For `has_doubts`,
-// see SyncMarks::unknown_to_kyverno.
-std::string_view WhenKyvernoKeepsEdits(const TriggerRule& rule, bool has_doubts = false);
 
 class Catalog {
  public:
@@ -203,7 +186,7 @@ class Catalog {
   // requests of some users must mutate no targets. Mutate-existing rules then need recorded
   // requests.
   Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot> snapshot,
-          bool spares_users = false, bool predicts_kyverno = false);
+          bool spares_users = false);
   Catalog(const Catalog&) = delete;
   Catalog& operator=(const Catalog&) = delete;
 
@@ -236,6 +219,8 @@ class Catalog {
   std::uint64_t ExceptionsDigest(const TriggerRule& rule, std::int64_t now) const;
   // The UID of a PolicyException, by "namespace/name".
   std::string_view ExceptionUid(std::string_view key) const;
+  // Returns true if this version of a stored exception is loaded.
+  bool HasException(const doc::Value& stored) const;
 
   // Returns the policies that need a disabled controller, in the form "ClusterPolicy add-quota".
   std::vector<std::string> Idle(const controllers::Selection& enabled) const;
@@ -265,6 +250,8 @@ class Catalog {
   // snapshot owns the values.
   std::multimap<std::string_view, const Attachment*> exceptions_;
   std::map<std::string, std::string, std::less<>> exception_uids_;
+  // The generation of each loaded exception, by its UID.
+  std::map<std::string, std::int64_t, std::less<>> exception_generations_;
 };
 
 }  // namespace portcullis::background

@@ -19,6 +19,8 @@ void Catalog::AddAttachments(const world::PolicySources& sources) {
     }
     exceptions_.emplace(attachment.key, &attachment);
     exception_uids_[attachment.key] = MetadataField(document.root, "uid");
+    exception_generations_[exception_uids_[attachment.key]] =
+        IntegerAt(document.root, {"metadata", "generation"});
     if (source.use.is_tenants) continue;
     // Exceptions are keyed by the policy name as written, because an exception for containers never
     // stops a generate or mutate-existing rule.
@@ -57,6 +59,12 @@ std::map<std::string, std::uint64_t> Catalog::DigestsByNamespace(const PolicyEnt
     for (auto [one, end] = exceptions_.equal_range(key); one != end; ++one) add(*one->second);
   }
   return out;
+}
+
+bool Catalog::HasException(const doc::Value& stored) const {
+  const auto found = exception_generations_.find(MetadataField(stored, "uid"));
+  return found != exception_generations_.end() &&
+         found->second == IntegerAt(stored, {"metadata", "generation"});
 }
 
 std::uint64_t Catalog::ExceptionsDigest(const TriggerRule& rule, std::int64_t now) const {

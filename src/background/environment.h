@@ -24,7 +24,6 @@
 #include "background/cluster/writer.h"
 #include "background/evaluator.h"
 #include "background/policy_metrics.h"
-#include "background/triggers/model/rule_versions.h"
 #include "background/violation_counts.h"
 #include "controllers/work_queue.h"
 #include "kube/watch_limit.h"
@@ -136,7 +135,6 @@ struct Environment : RuntimeOptions {
   bool is_stopping = false;  // true once the replica has begun to shut down
   // The name of the annotation in which this replica notes its last write to a journal Secret.
   std::string stamp_name;
-  RuleVersions rule_versions;
   EventRecorder* events = nullptr;
   std::weak_ptr<UnseenWrites> unseen_writes;  // while this replica leads
   // This limit applies to the informers that are started once for each resource.

@@ -102,23 +102,6 @@ void AddErrors(std::span<const StoppedPolicy> stopped, engine::Answer& answer, b
   answer.rows = {rows, end};
 }
 
-// Passes on lookups of Namespaces, and records the newest resourceVersion that they return.
-class NamespaceVersions final : public provider::Namespaces {
- public:
-  NamespaceVersions(const provider::Namespaces& source, std::int64_t& newest)
-      : source_(source), newest_(newest) {}
-
-  provider::Lookup Find(std::string_view name) const override {
-    const provider::Lookup out = source_.Find(name);
-    if (out.found()) newest_ = std::max(newest_, CreationOf(out.object).version);
-    return out;
-  }
-
- private:
-  const provider::Namespaces& source_;
-  std::int64_t& newest_;
-};
-
 }  // namespace
 
 match::AdmissionRequest RequestFor(const ApiResource& resource, const doc::Value& object,
@@ -168,9 +151,10 @@ Evaluator::Evaluator(ClusterClient& client, const PolicyView& view, Use use)
 }
 
 base::Result<engine::Answer> Evaluator::Evaluate(const match::AdmissionRequest& request,
-                                                 const engine::Options& options) {
+                                                 const engine::Options& options,
+                                                 Interceptor* interceptor) {
   for (;;) {
-    PC_ASSIGN(const std::optional<engine::Answer> answer, Attempt(request, options));
+    PC_ASSIGN(const std::optional<engine::Answer> answer, Attempt(request, options, interceptor));
     if (answer) return *answer;
     if (view_.memory_turn->TryToBegin()) continue;
     // Free this job's lookup responses, because the jobs that hold a MemoryTurn may need the
@@ -181,7 +165,7 @@ base::Result<engine::Answer> Evaluator::Evaluate(const match::AdmissionRequest& 
 }
 
 base::Result<std::optional<engine::Answer>> Evaluator::Attempt(
-    const match::AdmissionRequest& request, engine::Options options) {
+    const match::AdmissionRequest& request, engine::Options options, Interceptor* interceptor) {
   constexpr std::size_t kMaxShared = 32;
   constexpr std::int64_t kShareSeconds = 3;
   if (memo_.fetches.size() > kMaxShared || NowSeconds() - memo_since_ > kShareSeconds) {
@@ -226,9 +210,7 @@ base::Result<std::optional<engine::Answer>> Evaluator::Attempt(
                                            session);
     provider::Providers providers = cluster.providers();
     providers.settings = view_.settings;
-    std::optional<NamespaceVersions> namespaces;
-    if (providers.namespaces != nullptr)
-      providers.namespaces = &namespaces.emplace(*providers.namespaces, namespace_version_);
+    if (interceptor != nullptr) interceptor->Begin(providers);
     const world::SecretWatch watch(providers, &secrets_);
     EvaluationMeter meter(kTimeOfPolicy, client_.interrupted());
     PolicyScope scope(session, meter, stopped, request, scratch_);
@@ -237,6 +219,7 @@ base::Result<std::optional<engine::Answer>> Evaluator::Attempt(
     const std::uint64_t wrong_tag_reads = doc::WrongTagReads();
     engine::Answer answer = engine::Evaluate(snapshot, request, options, scratch_);
     meter.Stop();
+    if (interceptor != nullptr) interceptor->End();
     if (turn != nullptr && !turn->is_held() &&
         (scope.has_exhausted_memory() || scratch_.exhausted()))
       return std::optional<engine::Answer>();

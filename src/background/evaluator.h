@@ -47,6 +47,9 @@ struct PolicyView {
   bool stops_predicting = false;  // --predict-kyverno=false
   // It is borrowed, and is set only in a job's own copy of the view.
   MemoryTurn* memory_turn = nullptr;
+
+  // Returns true if the controllers still do as Kyverno would where the two differ.
+  bool predicts_kyverno() const { return kyverno_compat && !stops_predicting; }
 };
 using ViewPtr = std::shared_ptr<const PolicyView>;
 
@@ -67,6 +70,15 @@ class Evaluator {
     kWrite,   // lookups are live and limited only by RBAC; if one fails, there is no result
   };
 
+  // Stands between the policy and the cluster during each attempt at an evaluation.
+  class Interceptor {
+   public:
+    virtual ~Interceptor() = default;
+    // May replace providers. Those that it is given are valid until End.
+    virtual void Begin(provider::Providers& providers) = 0;
+    virtual void End() = 0;
+  };
+
   // `client` and `view` are borrowed. Evaluations share the responses to their lookups for a few
   // seconds.
   Evaluator(ClusterClient& client, const PolicyView& view, Use use);
@@ -74,7 +86,8 @@ class Evaluator {
   // Waits for lookups. Sets the providers and limits of `options`; `only` is honoured. The answer
   // is valid until the next call.
   base::Result<engine::Answer> Evaluate(const match::AdmissionRequest& request,
-                                        const engine::Options& options);
+                                        const engine::Options& options,
+                                        Interceptor* interceptor = nullptr);
   // Returns true if resource filters or the webhooks' selectors exempt the object.
   base::Result<bool> IsExempt(const match::AdmissionRequest& request);
 
@@ -83,9 +96,6 @@ class Evaluator {
   input::SecretMask& secrets() { return secrets_; }
   // Returns the lookups made so far, with their responses.
   const lookup::Memo& memo() const { return memo_; }
-  // Returns the newest resourceVersion of any Namespace that a policy has read, or 0 if none was
-  // read.
-  std::int64_t namespace_version() const { return namespace_version_; }
   // Makes all later evaluations reuse the current time and the responses to the lookups made so
   // far.
   void PinLookups() { PinLookups(memo_); }
@@ -99,7 +109,8 @@ class Evaluator {
  private:
   // Returns nullopt if the evaluation needs more memory than it gets without a MemoryTurn.
   base::Result<std::optional<engine::Answer>> Attempt(const match::AdmissionRequest& request,
-                                                      engine::Options options);
+                                                      engine::Options options,
+                                                      Interceptor* interceptor);
   base::Result<void> CheckLookups(const lookup::Session& session) const;
 
   ClusterClient& client_;
@@ -109,7 +120,6 @@ class Evaluator {
   lookup::Memo memo_;
   lookup::Memo pinned_;
   std::int64_t memo_since_ = 0;
-  std::int64_t namespace_version_ = 0;
   base::Arena scratch_;
   input::SecretMask secrets_;
   std::shared_ptr<const schema::TypeTable> types_;

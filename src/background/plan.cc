@@ -1,6 +1,8 @@
 #include "background/plan.h"
 
 #include <algorithm>
+#include <cstdint>
+#include <limits>
 #include <map>
 #include <memory>
 #include <set>
@@ -8,11 +10,12 @@
 #include <vector>
 
 #include "background/cleanup/deletion.h"
+#include "background/triggers/journal/journal.h"
 #include "background/triggers/leader/trigger_watches.h"
-#include "background/triggers/model/kyverno_prediction.h"
 #include "background/triggers/run/object_advice.h"
 #include "background/triggers/run/rule_life.h"
 #include "background/triggers/run/rule_run.h"
+#include "background/triggers/run/sweep.h"
 #include "json/json.h"
 #include "policy/kyverno/common/ttl.h"
 #include "schema/quantity.h"
@@ -58,109 +61,87 @@ bool OnlyRespells(const Change& change) {
 
 class Planner {
  public:
-  Planner(ClusterClient& client, const PolicyView& view, const PlanSink& sink)
-      : client_(client), view_(view), sink_(sink), served_(client.resources()) {}
+  Planner(ClusterClient& client, const PolicyView& view, const StoredState& journal,
+          const PlanSink& sink)
+      : client_(client),
+        view_(view),
+        rules_(journal.checkpoint.rules),
+        sink_(sink),
+        served_(client.resources()),
+        records_(std::make_shared<GenerateRecords>(
+            journal.origins,
+            journal.checkpoint.compares_until.value_or(std::numeric_limits<std::int64_t>::max()))) {
+  }
 
-  // Lists the generated objects ("downstreams") by their labels. `report` receives the error of
-  // each resource that cannot be listed.
-  void FindDownstreams(const PlanSink::ErrorHandler& report) {
+  // Lists the generated objects by their labels. `report` receives the error of each resource that
+  // cannot be listed.
+  void FindGenerated(const PlanSink::ErrorHandler& report) {
     cause_ = "generated objects";
     ListLabelled(kPolicyNameLabel, report, [&](const ResourcePtr& resource, const Value& object) {
-      const std::string uid(MetadataField(object, "uid"));
-      downstreams_[Owner::Of(object, *view_.catalog)].push_back(
-          {ObjectRef::Of(resource, object), uid});
-      facts_[uid] = {.is_clone = !GenerateLabel(object, "source-uid").empty(),
-                     .is_copy = !CountsAsOriginal(*resource, object)};
+      const Suspect one{.ref = ObjectRef::Of(resource, object),
+                        .uid = std::string(MetadataField(object, "uid")),
+                        .holder = Owner::Of(object, *view_.catalog),
+                        .is_grace_over = true};
+      if (one.holder.rule.empty()) return;
+      suspects_[one.holder].push_back(one);
+      if (IsClone(object)) sources_.emplace(one.holder.rule, GenerateLabel(object, "source-uid"));
+      if (IsPossession(one.ref, object) && CountsAsOriginal(*resource, object))
+        records_->AddPossession(
+            TriggerKeyOf(*view_.catalog, one.ref, object),
+            {one.uid, one.holder.trigger_uid, one.ref, CreationOf(object).seconds});
     });
   }
 
-  // Reports the objects that look like copies, and whose rule no longer exists.
-  void PlanCopiesOfRemovedRules() {
-    std::map<std::string, bool> is_gone;  // by the rule's ID
-    const auto is_copy = [this](const Downstream& one) { return facts_.at(one.uid).is_copy; };
-    for (const auto& [owner, objects] : downstreams_) {
-      if (owner.rule.empty() || std::ranges::none_of(objects, is_copy) ||
-          view_.catalog->FindRule(owner.rule) != nullptr)
-        continue;
-      // A plan for policies from files need not have all policies of the cluster.
-      const auto [known, is_new] = is_gone.try_emplace(owner.rule);
-      if (is_new) known->second = IsGoneNow(client_, owner.rule);
-      for (const Downstream& object : objects) {
-        if (known->second && is_copy(object))
-          unclaimed_[object.uid] = {PolicyKey::OfRule(owner.rule).Describe(), object.ref,
-                                    DetailOfLeftover(/*is_copy=*/true)};
-      }
-    }
-  }
-
-  // Reports the objects that no rule generates. Call it after all rules, because any rule may take
-  // such an object over.
-  void ShowUnclaimed() {
-    for (const auto& [uid, one] : unclaimed_) {
-      base::Arena arena;
-      const Value metadata =
-          MapWithoutUnset(arena, {{"namespace", one.ref.ns}, {"name", one.ref.name}});
-      const Value object =
-          one.ref.resource->Typed(MapWithoutUnset(arena, {{"metadata", metadata}}), arena);
-      if (!wanted_.contains(uid) && !held_.contains(uid) && Includes(object))
-        sink_.unclaimed(one.cause, one.ref, one.reason);
-    }
-  }
-
   void PlanRule(const TriggerRule& rule) {
-    cause_ = rule.policy->Describe() + (rule.is_cel() ? "" : ", rule " + rule.name);
+    cause_ = DescribeRule(rule.id);
     RuleRecord record;
     if (!rule.policy->uid.empty()) record.api_version = rule.policy->api_version;
     const base::Result<Moment> since = WrittenAt(client_, rule.id, record);
     if (!since.ok()) return sink_.problem(cause_, since.error());
-    // Returns false if some triggers cannot be listed.
-    const auto list = [&](bool metadata_only, const Visitor& visit) {
-      const ListOptions options{.ns = rule.policy->info->ns, .metadata_only = metadata_only};
-      bool is_complete = true;
-      for (const ResourcePtr& resource : served_->Matching(rule.resources))
-        is_complete = List(resource, options, sink_.problem, visit) && is_complete;
-      return is_complete;
-    };
-    // `lost` gets the UIDs of the triggers that are gone. The plan never deletes their generated
-    // objects, but other triggers may take those over.
-    auto lost = std::make_shared<std::set<std::string>>();
-    for (const auto& [owner, objects] : downstreams_) {
-      if (owner.rule == rule.id && rule.synchronizes) lost->insert(owner.trigger_uid);
-    }
-    const auto note_found = [&](const ResourcePtr&, const Value& object) {
-      lost->erase(std::string(MetadataField(object, "uid")));
-    };
-    if (!lost->empty() && list(true, note_found) && !rule.MatchesEvents())
-      NoteLostTriggers(rule, *lost);
-
-    list(false, [&](const ResourcePtr& resource, const Value& object) {
+    const auto visit = [&](const ResourcePtr& resource, const Value& object) {
       const Trigger trigger = TriggerOf(*resource, object);
-      RuleTask task{
-          .rule = &rule,
-          .causes = rule.synchronizes ? StandingCauses(trigger, rule, *since) : kExisting,
-          .lost_triggers = lost,
-          .migration = {.needs_comparison =
-                            rule.synchronizes && KyvernoPrediction(view_).HoldsUnfollowedObjects(),
-                        .followed_since = NowSeconds()}};
-      if (const auto found = downstreams_.find({rule.id, trigger.uid});
-          found != downstreams_.end() && rule.synchronizes)
-        task.state.objects = found->second;
-      for (const Downstream& one : task.state.objects) task.facts[one.uid] = facts_.at(one.uid);
-      is_shown_ = Includes(object);
-      if (lost->empty() && (!is_shown_ || (task.causes == 0 && task.state.objects.empty()))) return;
-      if (rule.synchronizes) task.causes |= kIntroduced;
-      if (sink_.recall) sink_.recall({rule.id, trigger.uid}, task);
-      const ObjectRef ref = ObjectRef::Of(resource, object);
-      const RuleOutcome outcome = RunRule(writer_, view_, task, ref, trigger.uid, object);
-      NoteCopies(task, outcome);
-      for (const Hold& hold : outcome.held) {
-        if (sink_.hold && is_shown_ && held_.insert(hold.object.uid).second)
-          sink_.hold(cause_, hold);
+      const Owner owner{rule.id, trigger.uid};
+      const bool is_served =
+          rule.synchronizes && (suspects_.contains(owner) || records_->IsServed(owner));
+      const unsigned causes = rule.synchronizes ? StandingCauses(trigger, rule, *since) : kExisting;
+      if (!Includes(object)) {
+        suspects_.erase(owner);
+      } else if (causes != 0 || is_served) {
+        Run({.rule = &rule, .causes = causes, .is_served = is_served}, resource, object);
       }
-      if (outcome.error && is_shown_)
-        sink_.problem(cause_ + ", for " + ref.Describe(), *outcome.error);
-    });
-    is_shown_ = true;
+    };
+    for (const ResourcePtr& resource : served_->Matching(rule.resources))
+      List(resource, {.ns = rule.policy->info->ns}, sink_.problem, visit);
+  }
+
+  // Plans the sweep of the objects that their holders do not want. Call it after all rules.
+  void PlanSweeps() {
+    std::map<std::string, SweepTask> tasks;
+    for (const auto& [holder, suspects] : suspects_) {
+      for (Suspect suspect : suspects) {
+        suspect.is_source = sources_.contains({holder.rule, suspect.uid});
+        if (IsWorthASweep(suspect)) tasks[holder.rule].suspects.push_back(suspect);
+      }
+    }
+    for (auto& [id, task] : tasks) {
+      const TriggerRule* rule = view_.catalog->FindRule(id);
+      task.records = records_;
+      task.rules = rules_;
+      task.trusts_lookups = rule != nullptr && rule->policy->uid.empty();
+      cause_ = DescribeRule(id);
+      const std::vector<Verdict> verdicts = Sweep(writer_, view_, task);
+      for (std::size_t i = 0; i < verdicts.size(); ++i) {
+        const Verdict& verdict = verdicts[i];
+        const Suspect& suspect = task.suspects[i];
+        cause_ = DescribeRule(id);
+        if (verdict.error)
+          sink_.problem(cause_ + ", for " + suspect.ref.Describe(), *verdict.error);
+        // A plan for policies from files need not have all policies of the cluster.
+        if (verdict.left && (rule != nullptr || verdict.kind != Verdict::Kind::kInDoubt))
+          ShowLeft(*verdict.left);
+        if (verdict.kind == Verdict::Kind::kInherited) PlanTakeover(suspect, *verdict.keeper);
+      }
+    }
   }
 
   void PlanCleanup(const PolicyEntry& policy) {
@@ -183,34 +164,58 @@ class Planner {
  private:
   using Visitor = std::function<void(const ResourcePtr&, const Value&)>;
 
-  struct Unclaimed {
-    std::string cause;
-    ObjectRef ref;
-    std::string reason;
-  };
-
-  // Notes the generated objects whose trigger is gone. The plan cannot be sure of a deletion,
-  // because only the journal knows whether a leader has seen an object together with its trigger.
-  void NoteLostTriggers(const TriggerRule& rule, const std::set<std::string>& lost) {
-    for (const std::string& trigger_uid : lost) {
-      for (const Downstream& object : downstreams_.at({rule.id, trigger_uid})) {
-        const bool may_go = !facts_.at(object.uid).is_copy && rule.with_trigger == Deletes::kAlways;
-        unclaimed_[object.uid] = {
-            cause_, object.ref,
-            may_go ? "its trigger is gone; the controllers may delete it if they have seen it "
-                     "together with that trigger, and otherwise keep it"
-                   : "its trigger is gone, but it is kept"};
-      }
+  void Run(RuleTask task, const ResourcePtr& resource, const Value& object) {
+    const ObjectRef ref = ObjectRef::Of(resource, object);
+    const Owner owner{task.rule->id, std::string(MetadataField(object, "uid"))};
+    task.records = records_;
+    if (const auto record = rules_.find(owner.rule);
+        record != rules_.end() && !view_.predicts_kyverno()) {
+      task.held_targets = record->second.held_targets;
+      task.holds_targets_until = record->second.holds_targets_until;
     }
+    const RuleOutcome outcome = RunRule(writer_, view_, task, ref, object);
+    if (outcome.error) sink_.problem(cause_ + ", for " + ref.Describe(), *outcome.error);
+    for (const auto& [target, held] : outcome.held_targets) ShowLeft(held);
+    if (!outcome.sync) return;
+    for (const LeftObject& held : outcome.sync->held) ShowLeft(held);
+    if (!suspects_.contains(owner)) return;
+    std::erase_if(suspects_.at(owner), [&](const Suspect& one) {
+      const auto is_it = [&](const WantedObject& wanted) {
+        return wanted.ref.Key() == one.ref.Key();
+      };
+      return std::ranges::any_of(outcome.sync->objects, is_it);
+    });
+    for (Suspect& one : suspects_.at(owner)) one.trigger_name = ref.name;
   }
 
-  void NoteCopies(const RuleTask& task, const RuleOutcome& outcome) {
-    for (const auto& [uid, reason] : outcome.left_behind) {
-      const Downstream* object = task.state.Find(uid);
-      if (reason == Reason::kIsCopy && object != nullptr)
-        unclaimed_[uid] = {cause_, object->ref, DetailOfCopy()};
-    }
-    for (const Downstream& object : outcome.objects) wanted_.insert(object.uid);
+  bool IsWorthASweep(const Suspect& suspect) const {
+    base::Arena arena;
+    const ObjectRef& ref = suspect.ref;
+    const Value metadata = MapWithoutUnset(arena, {{"namespace", ref.ns}, {"name", ref.name}});
+    if (suspect.trigger_name.empty() &&
+        !Includes(ref.resource->Typed(MapWithoutUnset(arena, {{"metadata", metadata}}), arena)))
+      return false;
+    if (const TriggerRule* rule = view_.catalog->FindRule(suspect.holder.rule))
+      return rule->DeletesObjects();
+    const auto could_name = [&](const TriggerRule& rule) {
+      return rule.synchronizes && rule.CouldName(/*trigger=*/{}, ref);
+    };
+    return (rules_.contains(suspect.holder.rule) && rules_.at(suspect.holder.rule).lists_objects) ||
+           std::ranges::any_of(view_.catalog->rules(), could_name);
+  }
+
+  void PlanTakeover(const Suspect& suspect, const Keeper& heir) {
+    base::Arena arena;
+    cause_ = DescribeRule(heir.owner.rule);
+    const base::Result<Value> trigger = client_.Get(heir.trigger.Path(), arena);
+    if (!trigger.ok()) return sink_.problem(cause_, trigger.error());
+    if (trigger->is_null()) return;
+    Run({.rule = view_.catalog->FindRule(heir.owner.rule), .former = suspect.holder},
+        heir.trigger.resource, *trigger);
+  }
+
+  void ShowLeft(const LeftObject& left) {
+    if (sink_.left && left_.insert(left.ref.Key()).second) sink_.left(cause_, left);
   }
 
   bool Includes(const Value& object) const { return !sink_.includes || sink_.includes(object); }
@@ -254,7 +259,7 @@ class Planner {
   }
 
   void Show(const Change& change) {
-    if (!is_shown_ || OnlyRespells(change)) return;
+    if (OnlyRespells(change)) return;
     // Each change is shown once, because a second trigger would find the work done.
     const std::uint64_t content = change.verb == Change::Verb::kUpdate ? HashOf(change.after) : 0;
     if (shown_.emplace(change.object.Key(), content).second) sink_.change(cause_, change);
@@ -262,41 +267,61 @@ class Planner {
 
   ClusterClient& client_;
   const PolicyView& view_;
+  const std::map<std::string, RuleRecord>& rules_;
   const PlanSink& sink_;
   const std::shared_ptr<const ApiResources> served_;
+  const std::shared_ptr<GenerateRecords> records_;
   const Writer writer_{.client = client_,
                        .plan = std::bind_front(&Planner::Show, this),
                        .admit = std::bind_front(&Planner::Admitted, this)};
   std::string cause_;
-  bool is_shown_ = true;  // the current trigger belongs to the plan
-  std::map<Owner, std::vector<Downstream>> downstreams_;
-  std::map<std::string, ObjectFacts> facts_;  // by UID
+  // The generated objects that their holders have not been seen to want.
+  std::map<Owner, std::vector<Suspect>> suspects_;
+  // The ID of each rule that has clones, with the UID of each of their sources.
+  std::set<std::pair<std::string, std::string>> sources_;
   std::set<std::pair<std::string, std::uint64_t>> shown_;
-  std::set<std::string> held_;                  // UIDs
-  std::set<std::string> wanted_;                // the UIDs of the objects that some rule generates
-  std::map<std::string, Unclaimed> unclaimed_;  // by UID
+  std::set<std::string> left_;  // by ObjectRef::Key
 };
 
 }  // namespace
 
 void PlanChanges(ClusterClient& client, const PolicyView& view,
-                 const controllers::Selection& enabled, const PlanSink& sink) {
-  Planner planner(client, view, sink);
+                 const controllers::Selection& enabled, const StoredState& journal,
+                 const PlanSink& sink) {
+  Planner planner(client, view, journal, sink);
   const bool synchronizes = std::ranges::any_of(view.catalog->rules(), &TriggerRule::synchronizes);
-  const bool shows_unclaimed = enabled.generate && sink.unclaimed;
-  if ((enabled.generate && synchronizes) || shows_unclaimed)
-    planner.FindDownstreams(synchronizes ? sink.problem : sink.may_lack_unclaimed);
+  if (enabled.generate && (synchronizes || sink.may_lack_unclaimed))
+    planner.FindGenerated(synchronizes ? sink.problem : sink.may_lack_unclaimed);
   for (const TriggerRule& rule : view.catalog->rules()) {
     if (rule.IsEnabled(enabled) && (rule.synchronizes || rule.on_existing)) planner.PlanRule(rule);
   }
-  if (shows_unclaimed) {
-    planner.PlanCopiesOfRemovedRules();
-    planner.ShowUnclaimed();
-  }
+  planner.PlanSweeps();
   for (const PolicyEntry& policy : view.catalog->policies()) {
     if (enabled.cleanup && policy.type == RuleType::kDelete) planner.PlanCleanup(policy);
   }
   if (enabled.ttl) planner.PlanTtl();
+}
+
+StoredState FindJournal(ClusterClient& client, const PolicyView& view) {
+  RuntimeOptions place;
+  place.name = "portcullis";
+  std::vector<std::string> namespaces;
+  const ResourcePtr secrets = client.resources()->Find("", "v1", "secrets");
+  const std::string name = JournalName(place, kCheckpointShard);
+  const auto note = [&](const Value& secret) {
+    namespaces.emplace_back(MetadataField(secret, "namespace"));
+    return true;
+  };
+  if (secrets != nullptr &&
+      client.List(*secrets, {.metadata_only = true, .name = name}, note).ok() &&
+      namespaces.size() == 1) {
+    place.ns = namespaces.front();
+    if (base::Result<StoredState> stored = ReadState(client, place); stored.ok())
+      return std::move(*stored);
+  }
+  StoredState out;
+  if (!view.kyverno_compat) out.checkpoint.compares_until = 0;
+  return out;
 }
 
 }  // namespace portcullis::background

@@ -9,6 +9,7 @@
 
 #include "background/cluster/writer.h"
 #include "background/evaluator.h"
+#include "background/triggers/journal/stored_state.h"
 #include "background/triggers/model/rule_task.h"
 
 namespace portcullis::background {
@@ -23,24 +24,24 @@ struct PlanSink {
   // Returns true if this trigger or candidate for deletion belongs to the plan. If the function is
   // unset, all objects do.
   std::function<bool(const doc::Value& object)> includes = {};
-  // Receives a change that --kyverno-compat prevents. May be unset.
-  std::function<void(const std::string& cause, const Hold& hold)> hold = {};
-  // Adds to `task` what the journal has stored about the rule and trigger. It is unset if the
-  // controllers have never run.
-  std::function<void(const Owner& owner, RuleTask& task)> recall = {};
-  // Receives an object that no rule generates, but that the plan does not delete, because it looks
-  // like a copy or its trigger is gone. May be unset.
-  std::function<void(const std::string& cause, const ObjectRef& object, const std::string& reason)>
-      unclaimed = {};
-  // Receives an error that can hide only unclaimed objects, and no change. It must be set if
-  // `unclaimed` is.
+  // Receives an object that is held, or that stays although no rule wants it. May be unset.
+  std::function<void(const std::string& cause, const LeftObject& object)> left = {};
+  // Receives an error that can hide only unclaimed objects, and no change. If it is unset,
+  // such objects are looked for only if a rule synchronizes.
   ErrorHandler may_lack_unclaimed = {};
 };
 
 // Reports to `sink` what the enabled controllers would write when they first start, and what
 // cleanup policies would delete if they were due now. `client` must have run discovery.
+// `journal` is what the controllers have stored. Pass an empty one if they have never run.
 void PlanChanges(ClusterClient& client, const PolicyView& view,
-                 const controllers::Selection& enabled, const PlanSink& sink);
+                 const controllers::Selection& enabled, const StoredState& journal,
+                 const PlanSink& sink);
+
+// Returns the journal of the cluster's only installation with the default name. If there is none,
+// or it cannot be read, the result is that of a first start with --kyverno-compat, and otherwise
+// that of controllers which have compared all objects.
+StoredState FindJournal(ClusterClient& client, const PolicyView& view);
 
 }  // namespace portcullis::background
 

@@ -22,7 +22,6 @@
 #include "background/triggers/journal/review_screen.h"
 #include "background/triggers/journal/write_pace.h"
 #include "background/triggers/leader/trigger_controller.h"
-#include "background/triggers/run/recorded_update.h"
 #include "base/join.h"
 #include "base/platform.h"
 #include "lookup/rbac_index.h"
@@ -49,21 +48,16 @@ std::string VersionProblems(const Environment& env, const ApiResources& served) 
 }
 
 // Returns true if the leader must see the request for this rule. `rows` are the results of the
-// webhook. `for_deletion` adds the updates after which the rule may no longer generate its objects.
+// webhook.
 bool Concerns(const match::AdmissionRequest& request, std::span<const policy::ResultRow> rows,
-              const TriggerRule& rule, bool for_deletion) {
-  const bool may_delete = for_deletion && rule.deletes_on_record && IsUpdateOfObject(request);
-  const auto names_it = [&](const policy::ResultRow& row) {
+              const TriggerRule& rule) {
+  return std::ranges::any_of(rows, [&](const policy::ResultRow& row) {
     // A skipped update or deletion is recorded too if the rule reads the user. Otherwise its effect
     // would be credited to another user's rejected request.
     return row.policy == rule.policy->info && rule.Owns(row.rule) &&
-           (row.outcome != policy::Outcome::kSkip || may_delete ||
+           (row.outcome != policy::Outcome::kSkip ||
             (rule.reads_requester && !request.old_object.is_null()));
-  };
-  if (std::ranges::any_of(rows, names_it)) return true;
-  // An update after which the rule no longer matches the trigger has no result row.
-  return may_delete && rule.tells_apart != nullptr && rule.Covers(request, request.resource) &&
-         rule.tells_apart(request.old_object, request.object);
+  });
 }
 
 // Milliseconds after which a resource without a watch is listed again.
@@ -205,10 +199,7 @@ void Runtime::Refresh() {
   const bool has_new_policies = old == nullptr || old->catalog != view->catalog;
   const bool has_new_grants = view->cache != nullptr && parts_->grants.HaveChanged(*view->cache);
   wants_successes_ = env_.enabled.events && view->success_events;
-  if (has_new_policies) {
-    env_.policy_metrics.Follow(*view->catalog);
-    env_.rule_versions.Follow(*view->catalog);
-  }
+  if (has_new_policies) env_.policy_metrics.Follow(*view->catalog);
   if (parts_->manager && (has_new_policies || has_new_resources))
     env_.complaints.Tell("API versions", VersionProblems(env_, *resources));
   const bool checks_reviews =
@@ -268,7 +259,7 @@ void Runtime::Tick() {
     if (env_.enabled.reports) parts.leader->scanner.emplace(env_, parts.reports);
     if (env_.enabled.has_triggers()) parts.leader->triggers.emplace(env_, parts.reports);
   }
-  if (leads && !(parts.leader->triggers && parts.leader->triggers->WouldMissDeletions())) {
+  if (leads) {
     if (env_.enabled.cleanup && !parts.leader->cleanup) parts.leader->cleanup.emplace(env_);
     if (env_.enabled.ttl && !parts.leader->ttl) parts.leader->ttl.emplace(env_);
   }
@@ -364,17 +355,14 @@ std::shared_ptr<const Receipt> Runtime::Record(
   bool is_required = false;
   for (const TriggerRule& rule : catalog->rules()) {
     const bool needs_it = rule.NeedsRecord(request.operation, request.sub_resource);
-    const auto concerns_it = [&](bool for_deletion) {
-      if (std::ranges::count(undecided, rule.policy->info) != 0)
-        return rule.Covers(request, request.resource);
-      return Concerns(request, rows, rule, for_deletion);
-    };
     if (!rule.IsEnabled(env_.enabled) ||
-        (!needs_it && !rule.WantsRecord(request.operation, request.sub_resource)) ||
-        !concerns_it(/*for_deletion=*/true))
+        (!needs_it && !rule.WantsRecord(request.operation, request.sub_resource)))
+      continue;
+    const bool is_undecided = std::ranges::count(undecided, rule.policy->info) != 0;
+    if (is_undecided ? !rule.Covers(request, request.resource) : !Concerns(request, rows, rule))
       continue;
     rules.push_back(&rule);
-    is_required = is_required || (needs_it && concerns_it(/*for_deletion=*/false));
+    is_required = is_required || needs_it;
   }
   if (rules.empty() || HasNoEffect(request)) return nullptr;
   const auto review = std::make_shared<ReviewToRecord>();

@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_CONTROLLERS_JOB_SHARES_H_
 #define PORTCULLIS_CONTROLLERS_JOB_SHARES_H_
 
-// How the jobs of generate and mutate-existing rules are shared out. A *revocation* deletes an RBAC
-// object, and a *tenant* is the namespace of a namespaced policy. The other terms are those of
-// Urgency in work_queue.h.
+// How the jobs of generate and mutate-existing rules are shared out. A *revocation* is a change of
+// a trigger that holds access, and a *tenant* is the namespace of a namespaced policy. The other
+// terms are those of Urgency in work_queue.h.
 
 #include <cstddef>
 
@@ -18,11 +18,14 @@ inline constexpr std::size_t kMostJobsOfTenants = 2;
 // runs. They leave it free jobs, and a larger share of a busy API server.
 inline constexpr std::size_t kMostJobsOfChanges = 5;
 inline constexpr std::size_t kMostJobsOfBacklog = 2;
-// A revocation may wait for a search among thousands of older triggers. This many of them get its
-// urgency at a time, so that jobs stay free for new Namespaces and other revocations.
-inline constexpr std::size_t kMostJobsOfUrgentSearch = 5;
 // A waiting repair gets a turn after this many revocations and changes.
 inline constexpr std::size_t kChangesBetweenRepairs = 5;
+// Sweeps, which delete generated objects, have jobs of their own. Those for access have more,
+// because the webhooks of a few rules' objects may hang.
+inline constexpr std::size_t kSweepsOfAccess = 12;
+inline constexpr std::size_t kOtherSweeps = 6;
+// The sweeps of one rule get this many of either.
+inline constexpr int kSweepsOfOneLane = 4;
 
 }  // namespace portcullis::controllers
 

@@ -74,7 +74,7 @@ void WorkQueue::WaitForTenant(const std::string& key, const std::string& tenant)
 
 bool WorkQueue::YieldsToRevocation(Urgency urgency) const {
   using enum Urgency;
-  if (!running_.contains(kRevocation)) return false;
+  if (!yields_ && !running_.contains(kRevocation)) return false;
   return (urgency == kChange && running_.count(kChange) >= kMostJobsOfChanges) ||
          (urgency == kBacklog && running_.count(kBacklog) >= kMostJobsOfBacklog);
 }

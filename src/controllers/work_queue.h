@@ -64,6 +64,11 @@ class WorkQueue {
   void WaitForTenant(const std::string& key, const std::string& tenant);
   // Call this when the result of `may_run` may have changed, so that waiting keys can start.
   void Resume() { timer_.StartWithin(0); }
+  // While this is set, the queue leaves room as if one of its own jobs were a revocation.
+  void YieldToRevocation(bool yields) {
+    yields_ = yields;
+    Resume();
+  }
   // Returns whether the key is queued or being reconciled.
   bool Has(const std::string& key) const { return items_.contains(key); }
   std::size_t size() const { return items_.size(); }
@@ -104,6 +109,7 @@ class WorkQueue {
   const Reconcile reconcile_;
   net::Timer timer_;
   std::multiset<Urgency> running_;  // the urgency with which each running key has started
+  bool yields_ = false;
   std::uint64_t serial_ = 0;
   std::uint64_t turns_since_repair_ = 0;
   std::map<std::string, Item> items_;

@@ -99,6 +99,7 @@ class RandomPatternParser {
       Fail("unexpected )", whole_);
     }
     if (failed_) return base::Error(base::ErrorCode::kSyntax, error_);
+    out_.text_ = whole_;
     return std::move(out_);
   }
 
@@ -524,6 +525,11 @@ bool RandomPattern::Append(Run& run, std::uint32_t id) const {
 }
 
 bool RandomPattern::Generate(std::size_t max_size, std::string& out) const {
+  RandomTexts* const texts = RandomTexts::current;
+  return texts == nullptr ? Draw(max_size, out) : texts->Next(*this, max_size, out);
+}
+
+bool RandomPattern::Draw(std::size_t max_size, std::string& out) const {
   SecretNumbers numbers;
   Run run{PickerOf(numbers), max_size, out};
   return Append(run, root_) && out.size() <= max_size && !numbers.has_failed();

@@ -22,6 +22,22 @@
 
 namespace portcullis::functions {
 
+class RandomPattern;
+
+// Supplies the texts that `random` returns on this thread, so that a controller can evaluate a rule
+// again with the values that its objects already have.
+class RandomTexts {
+ public:
+  virtual ~RandomTexts() = default;
+  // Is called before each evaluation.
+  virtual void Restart() = 0;
+  // Works like RandomPattern::Draw.
+  virtual bool Next(const RandomPattern& pattern, std::size_t max_size, std::string& out) = 0;
+
+  // If it is null, each call draws a new text.
+  static inline thread_local RandomTexts* current = nullptr;
+};
+
 class RandomPattern {
  public:
   // Error: "error parsing regexp: invalid escape sequence: `\d`".
@@ -30,9 +46,14 @@ class RandomPattern {
   // Appends a text that matches, drawn from OpenSSL, so that it can be a password. False when it
   // would be longer than `max_size`, takes too many steps, or OpenSSL has no entropy; `out` is then
   // unspecified.
+  bool Draw(std::size_t max_size, std::string& out) const;
+  // Appends the next text of RandomTexts::current, or else draws one.
   bool Generate(std::size_t max_size, std::string& out) const;
   // The same with predictable numbers, for a caller that needs the same text twice.
   bool Generate(std::mt19937_64& random, std::size_t max_size, std::string& out) const;
+
+  // Returns the pattern as it was written.
+  const std::string& text() const { return text_; }
 
  private:
   friend class RandomPatternParser;
@@ -52,6 +73,7 @@ class RandomPattern {
   struct Run;
   bool Append(Run& run, std::uint32_t node) const;
 
+  std::string text_;
   std::vector<Node> nodes_;
   std::vector<std::uint32_t> children_;
   std::vector<Range> ranges_;

@@ -53,35 +53,33 @@ bool KyvernoRegenerates(const Kyverno& kyverno, const TriggerRule& rule) {
          (rule.synchronizes || (rule.is_cel() && rule.on_existing));
 }
 
-// Returns true if the rule can generate claims, volumes or Namespaces. If `has_passwords` is true,
-// Secrets count too.
-bool MayGenerateData(const TriggerRule& rule, bool has_passwords) {
-  return std::ranges::any_of(rule.generated_kinds, [&](const background::GeneratedKind& one) {
+// Returns true if the rule can generate claims, volumes or Namespaces.
+bool MayGenerateData(const TriggerRule& rule) {
+  return std::ranges::any_of(rule.generated_kinds, [](const background::GeneratedKind& one) {
     return one.Matches("", one.kind) &&
-           (one.kind == "*" || analysis::IsIrreplaceableKind(one.kind, has_passwords));
+           (one.kind == "*" || analysis::IsIrreplaceableKind(one.kind, /*has_password=*/false));
   });
+}
+
+// Returns the end of the sentence "Kyverno keeps an edit of a generated object ...", or "" if
+// Kyverno undoes each edit, as Portcullis does.
+std::string_view WhenKyvernoKeepsEdits(const TriggerRule& rule) {
+  if (!rule.synchronizes) return {};
+  if (rule.is_cel())
+    return rule.is_unlisted ? "after a restart, or once the object has been restored"
+                            : "once the object has been deleted and restored";
+  if (rule.names_operations || rule.reads_requester || rule.reads_operation)
+    return "if the rule matches only with a user or an operation";
+  if (rule.has_sources)
+    return "if the source is a generated object, or the edit may be exempt from admission";
+  return rule.runs_in_background ? "" : "if the edit may be exempt from admission";
 }
 
 // Returns true if Kyverno could destroy the data in PersistentVolumeClaims, PersistentVolumes or
 // Namespaces that the rule generates. It deletes and recreates the objects of a synchronized
 // GeneratingPolicy every hour (pkg/policy/gpol.go). KyvernoRegenerates covers generated passwords.
 bool KyvernoDeletesData(const TriggerRule& rule) {
-  return rule.is_cel() && rule.synchronizes && MayGenerateData(rule, /*has_passwords=*/false);
-}
-
-// Reports a rule under which Portcullis cannot tell which of the triggers from Kyverno's time share
-// an object with data. `object` describes one such object, or is empty.
-void NoteUnknownSharing(const TriggerRule& rule, const std::string& object, Findings& findings) {
-  if (!rule.FollowsStoredTriggers() || !NeedsRequest(rule) ||
-      rule.with_trigger != analysis::Deletes::kAlways || !MayGenerateData(rule, rule.is_random))
-    return;
-  findings.Attention(
-      "not-synchronized", rule.policy->Describe(),
-      "it reads the requester or the old object, and can generate claims, volumes, Namespaces or "
-      "passwords. If several triggers share such an object, it is deleted with the trigger in its "
-      "labels, even if a trigger from before the cut-over still wants it. That risk lasts until "
-      "the remaining trigger's next request that the rule matches, such as an update",
-      object);
+  return rule.is_cel() && rule.synchronizes && MayGenerateData(rule);
 }
 
 using GeneratedVisitor =
@@ -160,13 +158,14 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
         "the controllers would " + verb + " these objects; scan --plan shows the changes",
         change.object.Describe());
   };
-  sink.hold = [&](const std::string& cause, const background::Hold& hold) {
+  sink.left = [&](const std::string& cause, const background::LeftObject& left) {
+    if (!left.is_held) return;
     findings.Note("held", cause,
                   "these objects are out of date under Kyverno. They stay so, and raise an alert; "
                   "scan --plan --kyverno-compat shows how to update or delete each",
-                  hold.object.ref.Describe());
+                  left.ref.Describe());
   };
-  PlanChanges(survey.client, *survey.view, writers, sink);
+  PlanChanges(survey.client, *survey.view, writers, /*journal=*/{}, sink);
 
   controllers::Selection deleters = survey.controllers;
   deleters.generate = deleters.mutate_existing = false;
@@ -179,7 +178,7 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
       findings.Note("deletion-due", cause, "these objects will be deleted when that is due",
                     change.object.Describe());
   };
-  PlanChanges(survey.client, *survey.view, deleters, sink);
+  PlanChanges(survey.client, *survey.view, deleters, /*journal=*/{}, sink);
 
   const std::vector<TriggerRule>& rules = survey.catalog().rules();
   const auto is_followed = [&](const TriggerRule& rule) {
@@ -188,7 +187,6 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
   if (!writers.generate || std::ranges::none_of(rules, is_followed)) return;
   for (const TriggerRule& rule : rules) {
     NoteRegeneration(survey.kyverno, rule, {}, findings);
-    NoteUnknownSharing(rule, {}, findings);
     if (const std::string_view when = WhenKyvernoKeepsEdits(rule); !when.empty())
       findings.Note("edits-undone",
                     rule.policy->Describe() + (rule.is_cel() ? "" : ", rule " + rule.name),
@@ -196,17 +194,8 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
                         std::string(when));
   }
   const auto check = [&](const TriggerRule& rule, const Value& object,
-                         const background::ApiResource& resource, std::string description) {
+                         const background::ApiResource&, std::string description) {
     NoteRegeneration(survey.kyverno, rule, description, findings);
-    const bool has_password = rule.is_random && GenerateLabel(object, "source-uid").empty();
-    if (resource.group.empty() && analysis::IsIrreplaceableKind(resource.kind, has_password))
-      NoteUnknownSharing(rule, description, findings);
-    // The table of differences already gives a finding for the policy, and this adds the policy's
-    // objects to it.
-    using analysis::Deletes;
-    if (rule.synchronizes && !rule.MatchesEvents() &&
-        (rule.with_trigger == Deletes::kSometimes || rule.after_update == Deletes::kSometimes))
-      AddDifference("kept-with-trigger", rule.policy->Describe(), description, findings);
     if (const std::string_view why = WhyUnsynchronized(rule, object); !why.empty())
       findings.Attention("not-synchronized", rule.policy->Describe(), std::string(why),
                          std::move(description));

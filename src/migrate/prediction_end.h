@@ -27,11 +27,6 @@ base::Result<std::vector<Effect>> EffectsOfEndingPrediction(background::ClusterC
                                                             const Portcullis& portcullis,
                                                             background::PolicyView view);
 
-// Returns a sentence for each rule whose deletions are still left to the user (*held*). After the
-// last step, the controllers hold a rule's deletions until they have checked all of its triggers.
-base::Result<std::vector<std::string>> RulesThatStillHold(background::ClusterClient& client,
-                                                          const Portcullis& portcullis);
-
 }  // namespace portcullis::migrate
 
 #endif  // PORTCULLIS_MIGRATE_PREDICTION_END_H_

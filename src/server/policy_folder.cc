@@ -400,8 +400,7 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
       builder, loaded.snapshot,
       options_.kyverno_compat &&
           background::ExcludesUsers(loaded.settings->filter(),
-                                    loaded.settings->Completed({}).filter.conditions),
-      options_.kyverno_compat && !options_.stops_predicting);
+                                    loaded.settings->Completed({}).filter.conditions));
   loaded.idle = loaded.catalog->Idle(options_.controllers);
   // --look-up does not apply to them.
   std::erase_if(wanted_.refused, [&](const lookup::Unreadable& item) {

@@ -16,6 +16,7 @@
 #include "background/triggers/journal/recorded_request.h"
 #include "background/triggers/journal/write_pace.h"
 #include "background/triggers/model/checkpoint.h"
+#include "background/triggers/model/generate_records.h"
 #include "background/triggers/model/rule_task.h"
 #include "go/encoding.h"
 #include "input/files.h"
@@ -25,6 +26,16 @@
 namespace portcullis::background {
 namespace {
 
+// Returns the entries in the `data` of a Secret as JSON.
+std::map<std::string, std::string> Unpacked(const doc::Value& data) {
+  std::map<std::string, std::string> out;
+  for (const auto& [key, value] : data.as_map()) {
+    out.emplace(key.as_string(),
+                *go::GzipDecompress(*go::Base64Decode(value.as_string()), kJournalShardBytes));
+  }
+  return out;
+}
+
 class ReleasedJournal : public testing::Test {
  protected:
   template <typename Shards>
@@ -32,11 +43,7 @@ class ReleasedJournal : public testing::Test {
     std::map<std::string, std::string> out;
     for (const std::size_t shard : shards) {
       const doc::Value& secret = FieldAt(recording_, {"secrets", std::to_string(shard)});
-      if (!secret.is_map()) continue;
-      for (const auto& [key, value] : secret.as_map()) {
-        out.emplace(key.as_string(),
-                    *go::GzipDecompress(*go::Base64Decode(value.as_string()), kJournalShardBytes));
-      }
+      if (secret.is_map()) out.merge(Unpacked(secret));
     }
     return out;
   }
@@ -119,20 +126,72 @@ TEST_F(ReleasedJournal, WaitingRequestsOfBothVersionsAreRead) {
 }
 
 TEST_F(ReleasedJournal, RequestersAreFoundByTheDigestOfTheirRule) {
-  const auto origins = Entries(kOriginShards);
-  const auto found = origins.find("c" + webhooks::ShortDigest("ClusterPolicy//owner/r", 16) +
-                                  ".3e8c5a2b-146d-4337-a6dc-b2ff2025f410");
-  ASSERT_NE(found, origins.end());
-  EXPECT_EQ(MapAt(*json::Parse(found->second, arena_), "userInfo").StringAt("username"), "alice");
+  const GenerateRecords records(Entries(kOriginShards), 0);
+  const std::string request =
+      records.RequestOf({"ClusterPolicy//owner/r", "3e8c5a2b-146d-4337-a6dc-b2ff2025f410"});
+  ASSERT_FALSE(request.empty());
+  EXPECT_EQ(MapAt(*json::Parse(request, arena_), "userInfo").StringAt("username"), "alice");
 }
 
-TEST_F(ReleasedJournal, PairingsAreRead) {
-  recording_ = Recording("383f24eb");
-  const Checkpoint checkpoint = StoredCheckpoint();
-  EXPECT_EQ(checkpoint.rules.size(), 4U);
-  EXPECT_TRUE(checkpoint.rules.at("GeneratingPolicy//cel/").paired.contains("configmaps"));
-  EXPECT_NE(checkpoint.ToJson().find("33a04a1f-6694-443d-875b-bad0fb22aee9"), std::string::npos);
-  EXPECT_EQ(*Checkpoint::Parse(checkpoint.ToJson()), checkpoint);
+TEST_F(ReleasedJournal, EveryReleaseIsReadAndThenComparedOnce) {
+  for (const char* release : {"36bc84c", "383f24eb", "44ec7724", "51595222", "8c449c8c", "dab00a1f",
+                              "a714e34b", "0fccfecf", "08a60ba9"}) {
+    SCOPED_TRACE(release);
+    recording_ = Recording(release);
+    const Checkpoint checkpoint = StoredCheckpoint();
+    EXPECT_GE(checkpoint.rules.size(), 4U);
+    EXPECT_EQ(checkpoint.compares_until, std::nullopt);
+    EXPECT_EQ(*Checkpoint::Parse(checkpoint.ToJson()), checkpoint);
+    const auto entries = Entries(kOriginShards);
+    const GenerateRecords records(entries, 0);
+    for (const auto& [key, text] : entries)
+      EXPECT_EQ(records.RequestOf({"ClusterPolicy//owner/r", key.substr(key.find('.') + 1)}), text);
+  }
+}
+
+// Release 44ec7724 did not store which objects it held, so the comparison must find them again.
+TEST_F(ReleasedJournal, HeldUpdatesStayHeld) {
+  for (const std::string release : {"51595222", "8c449c8c", "dab00a1f", "a714e34b", "0fccfecf"}) {
+    const std::string path = "tests/data/compatibility/holds-" + release + ".json";
+    const doc::Value cluster =
+        *json::Parse(arena_.CopyString(*input::ReadWhole({.path = path})), arena_);
+    std::map<std::string, std::string> entries;
+    for (const doc::Value& object : doc::Items(cluster, "objects")) {
+      for (const std::size_t shard : kOriginShards) {
+        if (MetadataField(object, "name") == "portcullis-journal-" + std::to_string(shard))
+          entries.merge(Unpacked(MapAt(object, "data")));
+      }
+    }
+    const GenerateRecords records(entries, 0);
+    std::set<std::string_view> held;
+    for (const doc::Value& object : doc::Items(cluster, "objects")) {
+      if (records.NoteOf(std::string(MetadataField(object, "uid"))).hold == Hold())
+        held.insert(MetadataField(object, "name"));
+    }
+    EXPECT_EQ(held, (std::set<std::string_view>{"named-a", "password-a"})) << release;
+  }
+}
+
+// No recording has these entries, so they are spelled as release 0.9 encodes them.
+TEST_F(ReleasedJournal, MarksAndOfferedRequestsAreRead) {
+  for (const auto& [scope, rule] :
+       {std::pair("c", "ClusterPolicy//p/r"), std::pair("n", "Policy/shop/p/r")}) {
+    const auto key = [&](const std::string& purpose, const std::string& trigger) {
+      return scope + webhooks::ShortDigest(rule + purpose, 16) + "." + trigger;
+    };
+    const GenerateRecords records({{key("\nowed", "a"), "{}"},
+                                   {key("\noffer", "a"), R"({"uid":"offered"})"},
+                                   {key("\ndetached", "a"), R"({"applied":["manifest"]})"},
+                                   {key("\nbehind", "b"), "{}"},
+                                   {key("\noffer", "b"), R"({"uid":"offered"})"},
+                                   {key("", "b"), R"({"uid":"own"})"}},
+                                  0);
+    EXPECT_TRUE(records.IsServed({rule, "a"}));
+    EXPECT_FALSE(records.IsServed({rule, "b"}));
+    EXPECT_EQ(records.RequestOf({rule, "a"}), R"({"uid":"offered"})");
+    EXPECT_EQ(records.RequestOf({rule, "b"}), R"({"uid":"own"})");
+    EXPECT_EQ(records.NoteOf("manifest").hold, Hold{Hold::Kind::kApplied});
+  }
 }
 
 TEST_F(ReleasedJournal, KeptTriggersAreRead) {
@@ -171,27 +230,41 @@ INSTANTIATE_TEST_SUITE_P(Releases, RecentJournal,
                          testing::Values("51595222", "8c449c8c", "dab00a1f", "a714e34b", "0fccfecf",
                                          "08a60ba9"));
 
-TEST_P(RecentJournal, CheckpointLosesNoField) {
+TEST_P(RecentJournal, CheckpointLosesNoFieldThatIsStillUsed) {
   const std::string stored = Entries(std::vector{kCheckpointShard}).at("checkpoint");
   const std::string written = StoredCheckpoint().ToJson();
-  ExpectFieldsKept(*json::Parse(stored, arena_), *json::Parse(written, arena_));
+  const doc::Value before = *json::Parse(stored, arena_);
+  const doc::Value after = *json::Parse(written, arena_);
+  ExpectFieldsKept(doc::WithoutEntry(arena_, before, "rules"), after);
+  for (const auto& [id, record] : MapAt(before, "rules").as_map()) {
+    const doc::Value now = FieldAt(after, {"rules", id.as_string()});
+    // Only the presence of this digest counts.
+    EXPECT_EQ(IntegerAt(now, {"contentDigest"}) != 0, IntegerAt(record, {"contentDigest"}) != 0);
+    doc::Value kept = doc::WithoutEntry(arena_, record, "contentDigest");
+    // Without these members, an earlier release starts cautiously after a rollback.
+    for (const std::string_view dropped : {"paired", "compared", "followedSince", "targetDigest"}) {
+      EXPECT_TRUE(FieldAt(now, {dropped}).is_null()) << dropped;
+      kept = doc::WithoutEntry(arena_, kept, dropped);
+    }
+    ExpectFieldsKept(kept, now);
+  }
 }
 
-// With another digest of its content, an upgrade could replace a rule's random values.
+// The Secrets of a removed rule count as passwords only if its record says that it was random.
 TEST_P(RecentJournal, RulesKeepTheirDigests) {
   const Checkpoint checkpoint = StoredCheckpoint();
-  std::size_t with_content = 0;
+  std::size_t random_rules = 0;
   for (const doc::Value& policy : recording_.Find("policies")->as_list()) {
     for (const TriggerRule& rule : ReadTriggerRules(policy)) {
       ASSERT_TRUE(checkpoint.rules.contains(rule.id)) << rule.id;
       const RuleRecord& record = checkpoint.rules.at(rule.id);
       EXPECT_EQ(record.digest, rule.digest) << rule.id;
       EXPECT_EQ(record.match_digest, rule.match_digest) << rule.id;
-      EXPECT_EQ(record.content_digest, rule.content_digest) << rule.id;
-      if (record.content_digest != 0) ++with_content;
+      EXPECT_EQ(record.is_random, rule.is_random) << rule.id;
+      if (record.is_random) ++random_rules;
     }
   }
-  EXPECT_GT(with_content, 0U);
+  EXPECT_GT(random_rules, 0U);
 }
 
 TEST_P(RecentJournal, UnfinishedWorkIsRead) {
@@ -207,20 +280,25 @@ TEST_P(RecentJournal, UnfinishedWorkIsRead) {
     const std::string written = kept->ToJson();
     ExpectFieldsKept(*json::Parse(text, arena_), *json::Parse(written, arena_));
   }
+  const auto backlog = Backlog::Parse(Entries(std::vector{kCheckpointShard}).at("backlog"));
+  ASSERT_TRUE(backlog.ok());
+  EXPECT_FALSE(backlog->items().empty());
 }
 
-// If these bits changed their meaning, an upgrade could leave objects missing or replace a
-// password.
+// If these bits changed their meaning, an upgrade could leave objects missing.
 TEST_F(ReleasedJournal, InterruptedRunsKeepTheirCauses) {
   recording_ = Recording("08a60ba9");
+  constexpr unsigned kKnownCauses = kCreated | kUpdated | kExisting | kResync | kOnceCreated |
+                                    kOnceUpdated | kTriggerChanged | kAskedByKyverno;
   std::map<std::string, std::set<unsigned>> causes;
   for (const auto& [key, text] : Entries(kKeptShards)) {
     const auto kept = KeptTrigger::Parse(text);
     ASSERT_TRUE(kept.ok()) << key;
-    causes[kept->trigger.name].insert(kept->causes);
+    causes[kept->trigger.name].insert(kept->causes & kKnownCauses);
   }
-  EXPECT_TRUE(causes["created"].contains(kResync | kCreated | kUnfinished));
-  EXPECT_TRUE(causes["updated"].contains(kUpdateRecorded | kUnfinished | kValuesReplaced));
+  EXPECT_TRUE(causes["created"].contains(kResync | kCreated));
+  // The causes of an interrupted rotation no longer exist, and must not pass for others.
+  EXPECT_TRUE(causes["updated"].contains(0));
 }
 
 // During an upgrade, old and new replicas count each other by these annotations. Other names would

@@ -113,10 +113,6 @@ base::Result<MigrationVerdict> JudgeMigration(const Args& args, MigrationSite& s
     // Check that the controllers are running, because only then have they found and stored all the
     // generated objects that are on hold.
     if (out.status.has_controllers) out.obstacles = out.status.Obstacles(migrate::Step::kUninstall);
-    if (out.status.has_controllers && out.obstacles.empty() && !out.lists_effects) {
-      PC_ASSIGN(out.obstacles,
-                migrate::RulesThatStillHold(site.cluster().client(), out.found.portcullis));
-    }
   }
   if (!args.migrate.stage.empty())
     RequireStage(static_cast<migrate::Stage>(args.migrate.stage.front() - '1'), out);

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "background/plan.h"
-#include "background/triggers/run/object_advice.h"
 #include "cli/commands/commands.h"
 #include "cli/output/item_output.h"
 #include "doc/accessors.h"
@@ -116,14 +115,10 @@ int RunScanPlan(const Args& args) {
     PrintChange(args, cause, change, output);
   };
   std::size_t left = 0;  // counts held and unclaimed objects, which are not changes
-  plan.hold = [&](const std::string& cause, const background::Hold& hold) {
+  plan.left = [&](const std::string& cause, const background::LeftObject& object) {
     ++left;
-    PrintHeldOrUnclaimed("hold", cause, hold.object.ref, DetailOf(hold), RemedyFor(hold), output);
-  };
-  plan.unclaimed = [&](const std::string& cause, const background::ObjectRef& object,
-                       const std::string& reason) {
-    ++left;
-    PrintHeldOrUnclaimed("unclaimed", cause, object, reason, KeepOrDelete(object), output);
+    PrintHeldOrUnclaimed(object.is_held ? "hold" : "unclaimed", cause, object.ref, object.detail,
+                         object.remedy, output);
   };
   plan.may_lack_unclaimed = [&](const std::string&, const base::Error& error) {
     sink.Announce({error.code, "the plan may lack unclaimed objects: " + error.message});
@@ -139,7 +134,8 @@ int RunScanPlan(const Args& args) {
     return cluster.Selects(
         id.kind == "Namespace" && !args.scan.namespaces.empty() ? id.name : id.ns, id.name);
   };
-  PlanChanges(cluster.client(), cluster.view(), *enabled, plan);
+  PlanChanges(cluster.client(), cluster.view(), *enabled,
+              FindJournal(cluster.client(), cluster.view()), plan);
   output.Finish({{"create", counts[0]},
                  {"update", counts[1]},
                  {"delete", counts[2]},

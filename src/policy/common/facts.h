@@ -37,7 +37,6 @@ struct FollowUpRule {
   bool applies = false;      // `useServerSideApply` is set
   bool has_sources = false;  // the rule may clone objects that it reads
   bool clones_list = false;
-  bool has_one_target = false;
   bool mutates_trigger = false;  // true for a MutatingPolicy without targets
   bool on_existing = false;      // the rule also runs for triggers older than itself
   bool on_requests = true;

@@ -14,12 +14,6 @@ namespace portcullis::background {
 
 using doc::Value;
 
-std::string Remedy::Lines() const {
-  if (keep_command.empty()) return command.empty() ? "" : "    " + command + "\n";
-  return "    # To keep it as an object of your own:\n    " + keep_command +
-         "\n    # Or, to remove it:\n    " + command + "\n";
-}
-
 void Backlog::Add(BacklogState state, const std::string& rule, const ObjectRef& object,
                   std::string_view detail, const Remedy& remedy) {
   constexpr std::size_t kMaxDetail = 1000;  // room for a command with long names
@@ -32,6 +26,13 @@ void Backlog::Add(BacklogState state, const std::string& rule, const ObjectRef& 
   if (of_rule.counts[index]++ == 0 && state == BacklogState::kFailed)
     of_rule.first_failure = described().object + ": " + described().detail;
   if (totals_[index]++ < kMaxListed) items_.push_back(described());
+}
+
+void Backlog::AddFailureOfRule(const std::string& rule, std::string_view problem) {
+  const PolicyKey policy = PolicyKey::OfRule(rule);
+  const auto resource = std::make_shared<ApiResource>();
+  resource->kind = policy.kind;
+  Add(BacklogState::kFailed, rule, {resource, policy.ns, policy.name}, problem);
 }
 
 std::map<PolicyKey, BacklogCounts> Backlog::CountsByPolicy() const {

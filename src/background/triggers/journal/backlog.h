@@ -14,21 +14,12 @@
 
 #include "background/cluster/cluster_client.h"
 #include "background/policy_metrics.h"
+#include "background/triggers/model/rule_task.h"
 
 namespace portcullis::background {
 
 // The key of the backlog in the first Secret of the journal.
 inline constexpr const char* kBacklogKey = "backlog";
-
-// The shell commands with which a user can settle an entry. Each may be empty.
-struct Remedy {
-  std::string command = {};
-  // If `command` deletes the object, this is the alternative that keeps it.
-  std::string keep_command = {};
-
-  // Returns the commands as indented lines for the terminal, with `keep_command` first.
-  std::string Lines() const;
-};
 
 class Backlog {
  public:
@@ -49,6 +40,12 @@ class Backlog {
   // deleted object".
   void Add(BacklogState state, const std::string& rule, const ObjectRef& object,
            std::string_view detail, const Remedy& remedy = {});
+  void Add(const std::string& rule, const LeftObject& left) {
+    Add(left.is_held ? BacklogState::kHeld : BacklogState::kUnclaimed, rule, left.ref, left.detail,
+        left.remedy);
+  }
+  // Adds an entry for a failure of the rule as a whole.
+  void AddFailureOfRule(const std::string& rule, std::string_view problem);
 
   const std::vector<Item>& items() const { return items_; }
   const BacklogCounts& totals() const { return totals_; }

@@ -68,7 +68,6 @@ base::Result<KeptTrigger> KeptTrigger::Parse(std::string_view text) {
                   std::string(root.StringAt("request")),
                   IntegerAt(root, {"order"})};
   out.finished = doc::StringsAt(root, "finished");
-  out.last_state = root.StringAt("lastState");
   return out;
 }
 
@@ -82,15 +81,15 @@ std::string KeptTrigger::ToJson() const {
                                                {"namespace", trigger.ns},
                                                {"name", trigger.name},
                                                {"uid", uid}});
-  return json::ToString(MapWithoutUnset(arena, {{"version", Value::Int(1)},
-                                                {"rule", rule},
-                                                {"policyUID", policy_uid},
-                                                {"trigger", object},
-                                                {"causes", Value::Int(causes)},
-                                                {"request", request},
-                                                {"order", Value::Int(order)},
-                                                {"finished", doc::MakeStringList(arena, finished)},
-                                                {"lastState", last_state}}));
+  return json::ToString(
+      MapWithoutUnset(arena, {{"version", Value::Int(1)},
+                              {"rule", rule},
+                              {"policyUID", policy_uid},
+                              {"trigger", object},
+                              {"causes", Value::Int(causes)},
+                              {"request", request},
+                              {"order", Value::Int(order)},
+                              {"finished", doc::MakeStringList(arena, finished)}}));
 }
 
 std::string KeptTrigger::Key() const {

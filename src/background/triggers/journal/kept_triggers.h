@@ -34,8 +34,6 @@ struct KeptTrigger {
   std::int64_t order = 0;
   // The UIDs of the targets that a mutate-existing rule has already dealt with.
   std::vector<std::string> finished = {};
-  // If the trigger was deleted, this may have its last version from the watch, as JSON.
-  std::string last_state = {};
 
   static base::Result<KeptTrigger> Parse(std::string_view text);
   std::string ToJson() const;

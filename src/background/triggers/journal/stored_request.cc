@@ -12,14 +12,13 @@ namespace {
 using doc::Value;
 
 constexpr std::string_view kOldVersionMember = "oldVersion";
-constexpr std::string_view kUnfinishedMember = "unfinished";
 
 // Returns null for an empty or invalid text.
 Value ParseRequest(const std::string& text, base::Arena& arena) {
   return json::Parse(text, arena).value_or(Value());
 }
 
-bool WritesWholeObject(const Value& request) {
+bool IsWriteOfWholeObject(const Value& request) {
   return request.is_map() && request.StringAt("operation") != "DELETE" &&
          request.Find("subResource") == nullptr;
 }
@@ -41,8 +40,13 @@ Value WithoutObjects(const Value& request, base::Arena& arena) {
 std::string StoredRequestOf(const std::string& request, const TriggerRule& rule) {
   base::Arena arena;
   const Value parsed = ParseRequest(request, arena);
-  if (!rule.synchronizes || !WritesWholeObject(parsed)) return {};
+  if (!rule.synchronizes || !IsWriteOfWholeObject(parsed)) return {};
   return rule.reads_old_object ? request : json::ToString(WithoutObjects(parsed, arena));
+}
+
+bool WritesWholeObject(const std::string& request) {
+  base::Arena arena;
+  return IsWriteOfWholeObject(ParseRequest(request, arena));
 }
 
 std::int64_t VersionBefore(const std::string& request) {
@@ -53,24 +57,7 @@ std::int64_t VersionBefore(const std::string& request) {
 bool IsEarlierWrite(const std::string& request, const std::string& other) {
   base::Arena arena;
   const Value parsed = ParseRequest(request, arena);
-  return WritesWholeObject(parsed) && OldVersionOf(parsed) < VersionBefore(other);
-}
-
-std::string WithUnfinishedRequest(const std::string& stored, const std::string& request) {
-  base::Arena arena;
-  const Value finished = ParseRequest(stored, arena);
-  const Value added = ParseRequest(request, arena);
-  if (!finished.is_map() || !WritesWholeObject(added)) return {};
-  const std::span<const Value> earlier = UnfinishedRequestsOf(finished);
-  if (OldVersionOf(added) <= OldVersionOf(earlier.empty() ? finished : earlier.back())) return {};
-  doc::ListBuilder all;
-  for (const Value& one : earlier) all.Add(one);
-  all.Add(finished.Find("object") == nullptr ? WithoutObjects(added, arena) : added);
-  return json::ToString(doc::WithEntry(arena, finished, kUnfinishedMember, all.Build(arena)));
-}
-
-std::span<const Value> UnfinishedRequestsOf(const Value& stored) {
-  return doc::Items(stored, kUnfinishedMember);
+  return IsWriteOfWholeObject(parsed) && OldVersionOf(parsed) < VersionBefore(other);
 }
 
 }  // namespace portcullis::background

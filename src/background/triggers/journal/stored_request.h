@@ -1,15 +1,12 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_STORED_REQUEST_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_STORED_REQUEST_H_
 
-// A synchronized rule stores the last admission request that it has matched for each trigger, in
-// order to generate the same objects again, such as a RoleBinding for the requesting user. The
-// *stored request* is an AdmissionRequest as JSON, with up to two more members:
-//
-//   oldVersion  The resourceVersion of the `oldObject` that was left out.
-//   unfinished  Later requests, in their order, that were left when the rule was removed.
+// A synchronized rule stores one admission request for each trigger, in order to generate the same
+// objects again, such as a RoleBinding for the requesting user. The *stored request* is an
+// AdmissionRequest as JSON. If its `oldObject` was left out, the member `oldVersion` has that
+// object's resourceVersion.
 
 #include <cstdint>
-#include <span>
 #include <string>
 
 #include "background/catalog.h"
@@ -21,17 +18,14 @@ namespace portcullis::background {
 // not synchronize.
 std::string StoredRequestOf(const std::string& request, const TriggerRule& rule);
 
+// Returns true if a recorded request creates or updates the trigger itself.
+bool WritesWholeObject(const std::string& request);
+
 // Returns the resourceVersion that the trigger had before a recorded or stored request, which gives
 // the order of one trigger's requests. It is 0 for a creation, and if it is not known.
 std::int64_t VersionBefore(const std::string& request);
 // Returns true if `request` has created or updated the whole trigger before `other` was sent.
 bool IsEarlierWrite(const std::string& request, const std::string& other);
-
-// Returns `stored` with `request` among its unfinished requests. Returns "" if nothing is stored,
-// or if `request` is no later update of the whole trigger.
-std::string WithUnfinishedRequest(const std::string& stored, const std::string& request);
-// Returns the unfinished requests of a parsed stored request, the earliest first.
-std::span<const doc::Value> UnfinishedRequestsOf(const doc::Value& stored);
 
 }  // namespace portcullis::background
 

@@ -4,8 +4,6 @@
 
 #include <string>
 
-#include "json/json.h"
-
 namespace portcullis::background {
 namespace {
 
@@ -39,24 +37,6 @@ TEST(StoredRequest, OnlyAnEarlierWriteOfTheWholeTriggerIsEarlier) {
 TEST(StoredRequest, ARequestWithoutAVersionOvertakesNothing) {
   EXPECT_FALSE(IsEarlierWrite(kCreation, R"({"operation":"UPDATE"})"));
   EXPECT_FALSE(IsEarlierWrite(kCreation, ""));
-}
-
-TEST(StoredRequest, OnlyLaterUpdatesAreLeftAsUnfinished) {
-  for (const bool reads_old_object : {false, true}) {
-    std::string stored = StoredFormOf(UpdateOfVersion(10), reads_old_object);
-    for (const int version : {11, 13})
-      stored = WithUnfinishedRequest(stored, UpdateOfVersion(version));
-    EXPECT_EQ(WithUnfinishedRequest(stored, UpdateOfVersion(13)), "");
-    EXPECT_EQ(WithUnfinishedRequest(stored, kCreation), "");
-    EXPECT_EQ(WithUnfinishedRequest(stored, kEviction), "");
-    base::Arena arena;
-    const auto unfinished = UnfinishedRequestsOf(*json::Parse(stored, arena));
-    ASSERT_EQ(unfinished.size(), 2U);
-    EXPECT_EQ(json::ToString(unfinished.back()),
-              StoredFormOf(UpdateOfVersion(13), reads_old_object));
-  }
-  // Without the request that has generated them, objects must not pass to whoever comes next.
-  EXPECT_EQ(WithUnfinishedRequest("", UpdateOfVersion(11)), "");
 }
 
 }  // namespace

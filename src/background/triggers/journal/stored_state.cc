@@ -5,7 +5,6 @@
 
 #include "background/triggers/journal/backlog.h"
 #include "background/triggers/journal/journal.h"
-#include "background/triggers/model/kyverno_prediction.h"
 #include "base/join.h"
 
 namespace portcullis::background {
@@ -34,12 +33,13 @@ void NoteUpgrade(const PolicyView& view, Checkpoint& checkpoint) {
   if (checkpoint.upgraded_at) return;
   const std::int64_t now = NowSeconds();
   checkpoint.upgraded_at = checkpoint.start == 0 ? 0 : now;
-  for (auto& [id, record] : checkpoint.rules)
-    record.was_predicted = KyvernoPrediction(view).WasOnBeforeUpgrade();
   // Portcullis 0.2 and earlier did not store which mutations were waiting for the user's approval,
   // so all existing targets of such a rule count as waiting.
   for (const TriggerRule& rule : view.catalog->rules()) {
-    if (checkpoint.rules.contains(rule.id) && KyvernoPrediction(view).MayHaveHeldTargetsOf(rule))
+    const bool may_have_held =
+        view.kyverno_compat && !rule.generates && rule.on_existing &&
+        (rule.is_unlisted || rule.names_operations || !rule.runs_in_background);
+    if (may_have_held && checkpoint.rules.contains(rule.id))
       checkpoint.rules.at(rule.id).holds_targets_until = now;
   }
 }

@@ -23,7 +23,7 @@ struct StoredState {
   // The JSON that the last leader has stored for `portcullis triggers list`, or empty.
   std::string backlog;
   // What synchronized rules remember about each trigger, as JSON by the key in the Secret.
-  // SyncStateStore decodes it.
+  // GenerateRecords decodes it.
   std::map<std::string, std::string> origins;
 };
 

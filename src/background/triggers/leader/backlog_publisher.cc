@@ -57,8 +57,7 @@ void BacklogPublisher::Publish(const Backlog& backlog, bool is_complete) {
     const std::string id = RuleId(key.kind, key.ns, key.name, {});
     const Status status{rule.policy->uid, rule.policy->api_version, failures[key]};
     const auto known = old.find(id);
-    if (status.policy_uid.empty() || (known == old.end() && status.wanted.empty() && !is_complete))
-      continue;
+    if (status.policy_uid.empty() || (known == old.end() && !is_complete)) continue;
     statuses_[id] = status;
     if (known == old.end() || known->second.wanted != status.wanted ||
         known->second.policy_uid != status.policy_uid)

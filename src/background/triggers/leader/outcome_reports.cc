@@ -29,13 +29,13 @@ void ReportOutcome(EventRecorder& events, ReportQueue& reports, const ReportedRu
                    (rule.generates ? "Created " : "Mutated ") + object.kind + " " + object.name +
                        " as a result of applying " + name});
   }
-  if (run.trigger.resource == nullptr || run.uid.empty()) return;
+  if (run.uid.empty()) return;
   // A MutatingPolicy's results go into the reports of the objects that it mutates. The trigger's
   // report is updated too only if an earlier attempt has failed.
   if (!rule.generates && rule.is_cel() && !outcome.error) {
     std::vector<Finding> findings = outcome.findings;
     for (Finding& finding : findings) finding.properties.erase("patched-target");
-    for (const Downstream& target : outcome.objects)
+    for (const Target& target : outcome.targets)
       reports.Observe(target.ref, {run.catalog, findings, target.uid});
     if (!run.has_failed_before) return;
   }
@@ -48,11 +48,12 @@ void ReportOutcome(EventRecorder& events, ReportQueue& reports, const ReportedRu
                        (rule.generates || !std::ranges::all_of(outcome.findings, is_plain_skip));
   // A success that has neither a new request nor a write behind it only replaces an error in the
   // report, which an earlier leader may have put there.
-  reports.Observe(run.trigger, {.catalog = run.catalog,
-                                .findings = outcome.findings,
-                                .uid = run.uid,
-                                .only_corrects = !is_news && !outcome.error &&
-                                                 !outcome.has_written && !run.has_failed_before});
+  reports.Observe(run.trigger,
+                  {.catalog = run.catalog,
+                   .findings = outcome.findings,
+                   .uid = run.uid,
+                   .only_corrects = !is_news && !outcome.error && outcome.written.empty() &&
+                                    !run.has_failed_before});
 }
 
 }  // namespace portcullis::background

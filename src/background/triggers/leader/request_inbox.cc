@@ -8,7 +8,6 @@
 
 #include "background/cluster/objects.h"
 #include "background/triggers/journal/recorded_request.h"
-#include "background/triggers/run/recorded_update.h"
 #include "background/triggers/run/rule_life.h"
 #include "engine/review.h"
 #include "go/base64_size.h"
@@ -160,7 +159,6 @@ void RequestInbox::OnJournalChanged(std::size_t shard, const JournalGuard::Entri
     if (before != nullptr && before->contains(key) && !removed_.contains(key)) continue;
     const std::string object = digit + key.substr(0, key.find('.'));
     if (before == nullptr) found_at_start_.insert(object);
-    if (!removed_.contains(key)) tickets_[object].try_emplace(key, last_ticket_);
     queue_.Hurry(object, kUntilStoredMilliseconds);
   }
   std::erase_if(started_creations_, [&](const auto& item) {
@@ -184,46 +182,6 @@ std::vector<std::string> RequestInbox::QueuedKeysOf(const ObjectRef& object) con
 
 void RequestInbox::OnChanged(const ObjectRef& object) {
   for (const std::string& key : QueuedKeysOf(object)) queue_.Hurry(key);
-}
-
-std::uint64_t RequestInbox::Recheck() {
-  for (const auto& [key, entries] : tickets_) queue_.Hurry(key);
-  return ++last_ticket_;
-}
-
-std::vector<RequestInbox::Unhandled> RequestInbox::ListUnhandled() const {
-  std::vector<Unhandled> out;
-  for (const auto& [key, batch] : open_) {
-    // The first request is with the handler.
-    for (const AcceptedRequest& one : batch->accepted | std::views::drop(1))
-      out.push_back({.ticket = batch->ticket, .rule = one.rule, .trigger_uid = one.uid});
-  }
-  for (const auto& [key, entries] : tickets_) {
-    const auto open = open_.find(key);
-    const bool is_known = open != open_.end() && !open->second->accepted.empty();
-    out.push_back({.ticket = std::ranges::min(entries | std::views::values),
-                   .rule = {},
-                   .is_for_namespaced_rules = ShardOfQueueKey(key) == kRequestShards.back(),
-                   .trigger_uid = is_known ? open->second->accepted.back().uid : ""});
-  }
-  return out;
-}
-
-void RequestInbox::NoteComparison(const std::string& key, const JournalGuard::Entries& read,
-                                  std::uint64_t began, Batch& batch) {
-  batch.ticket = began;
-  const auto found = tickets_.find(key);
-  if (found == tickets_.end()) return;
-  for (const std::string& entry : batch.decided) {
-    if (const auto ticket = found->second.extract(entry))
-      batch.ticket = std::min(batch.ticket, ticket.mapped());
-  }
-  const JournalGuard::Entries now = guard_.EntriesOf(batch.shard, key.substr(1));
-  std::erase_if(found->second, [&now](const auto& item) { return !now.contains(item.first); });
-  for (auto& [entry, ticket] : found->second) {
-    if (batch.is_compared && read.contains(entry)) ticket = began;
-  }
-  if (found->second.empty()) tickets_.erase(found);
 }
 
 bool RequestInbox::IsCatchingUp() const {
@@ -346,7 +304,7 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
       std::string seen = needs_version ? with_version : json::ToString(recorded);
       batch.accepted.push_front({ref, std::string(MetadataField(trigger, "uid")),
                                  std::string(id->as_string()), std::move(seen), is_own,
-                                 IsUpdateOfObject(request), std::string(request.uid)});
+                                 std::string(request.uid)});
     }
   }
   // If only creations were compared, the journal need not be read again. No later entry changes
@@ -381,7 +339,6 @@ void RequestInbox::Reconcile(const std::string& key, const controllers::WorkQueu
   Known known{object, guard_.EntriesOf(shard, object)};
   if (known.entries.empty()) {
     found_at_start_.erase(key);
-    tickets_.erase(key);
     return done({});
   }
   for (const auto& [entry, packed] : known.entries) {
@@ -401,15 +358,9 @@ void RequestInbox::Reconcile(const std::string& key, const controllers::WorkQueu
         }
         return batch;
       },
-      [this, key, done, shared, began = last_ticket_](const std::shared_ptr<Batch>& batch) {
-        NoteComparison(key, shared->entries, began, *batch);
+      [this, key, done](const std::shared_ptr<Batch>& batch) {
         if (batch->is_compared && batch->accepted.empty()) found_at_start_.erase(key);
-        if (batch->decided.empty() || is_stopped_) {
-          done({batch->waits});
-          // Recheck could not hurry the key during this comparison.
-          if (batch->waits && began != last_ticket_) queue_.Hurry(key);
-          return;
-        }
+        if (batch->decided.empty() || is_stopped_) return done({batch->waits});
         open_[key] = batch;
         if (!batch->creations.empty()) started_creations_[key].merge(batch->creations);
         done({});

@@ -35,8 +35,6 @@ struct AcceptedRequest {
   std::string request;
   // True if a generate or mutate-existing rule sent the request.
   bool is_own = false;
-  // True if the request updates the object itself, as opposed to a subresource.
-  bool is_update = false;
   // The `uid` of the AdmissionRequest.
   std::string request_uid = {};
 };
@@ -46,34 +44,15 @@ class RequestInbox {
   // The handler must call `done` once the request needs no further attempt, or is stored elsewhere.
   using Handler = std::function<void(const AcceptedRequest& request, std::function<void()> done)>;
 
-  // A recorded request that may have been accepted, and has not been passed to the handler.
-  struct Unhandled {
-    // The last result of Recheck before the request arrived, or before a comparison that could not
-    // decide about it.
-    std::uint64_t ticket = 0;
-    // The ID of its rule. It is empty until the request is known to be accepted.
-    std::string rule;
-    bool is_for_namespaced_rules = false;
-    // The UID of its object, or empty if that is not known yet.
-    std::string trigger_uid;
-  };
-
   // `guard` watches the journal's Secrets, and keeps a callback to the inbox, so the two must be
   // destroyed together. The pointer `removed_rules` is held by reference, and must outlive the
   // inbox.
   RequestInbox(Environment& env, JournalGuard& guard,
                const std::shared_ptr<const RemovedRuleSet>& removed_rules, Handler handler);
   std::size_t size() const { return queue_.size() + removing_.size(); }
-  // Returns whether a recorded request about the object waits to be compared with it.
-  bool Awaits(const ObjectRef& object) const { return !QueuedKeysOf(object).empty(); }
   // Call it when a watch shows a change of the object. A request that was recorded for that change
   // is then compared at once, and not only at the end of its backoff.
   void OnChanged(const ObjectRef& object);
-  // Compares all undecided requests with their objects again, and returns a new *ticket*. Once no
-  // Unhandled has a lower ticket, the handler has got each request that the API server had accepted
-  // before this call, as far as the journal's watch had shown them.
-  std::uint64_t Recheck();
-  std::vector<Unhandled> ListUnhandled() const;
   // Stops delivering the requests of further objects. An object whose delivery has begun is
   // finished.
   void Stop() { is_stopped_ = true; }
@@ -99,8 +78,6 @@ class RequestInbox {
     bool is_compared = false;
     // The CREATE requests in `accepted`, each as the object's UID followed by the rule's ID.
     std::set<std::string> creations = {};
-    // The lowest ticket among the entries in `decided`.
-    std::uint64_t ticket = 0;
   };
   // What the leader knows about one object before its entries are compared with it.
   struct Known {
@@ -119,9 +96,6 @@ class RequestInbox {
   void OnJournalChanged(std::size_t shard, const JournalGuard::Entries& now,
                         const JournalGuard::Entries* before);
   std::vector<std::string> QueuedKeysOf(const ObjectRef& object) const;
-  // Updates `tickets_` after a comparison of the entries `read`, which began at the ticket `began`.
-  void NoteComparison(const std::string& key, const JournalGuard::Entries& read,
-                      std::uint64_t began, Batch& batch);
   void Remember(const std::string& entry);
   void Reconcile(const std::string& key, const controllers::WorkQueue::Done& done);
   void Handle(const std::string& key);
@@ -153,9 +127,6 @@ class RequestInbox {
   // watch has shown each entry that was written before the rule started. So the size of the journal
   // bounds this map.
   std::map<std::string, std::set<std::string>> started_creations_;
-  // The Unhandled::ticket of each undecided entry, by its key in `queue_` and then by its own key.
-  std::map<std::string, std::map<std::string, std::uint64_t>> tickets_;
-  std::uint64_t last_ticket_ = 0;
   bool is_stopped_ = false;
   Jobs jobs_;
   // A key is the shard's digit, followed by a hash that identifies the object.

@@ -2,26 +2,25 @@
 
 #include <algorithm>
 #include <limits>
-#include <utility>
-#include <vector>
 
 #include "background/triggers/journal/stored_state.h"
-#include "background/triggers/run/object_advice.h"
+#include "background/triggers/leader/watch_progress.h"
 #include "background/triggers/run/rule_life.h"
+#include "background/triggers/run/rule_run.h"
 #include "json/json.h"
 
 namespace portcullis::background {
 namespace {
 
-// These three periods are in milliseconds.
 constexpr std::uint64_t kSavePeriodMilliseconds = 15'000;
 constexpr std::uint64_t kPublishPeriodMilliseconds = 2000;
 constexpr std::uint64_t kTidyPeriodMilliseconds = 60'000;
+constexpr std::uint64_t kPollPeriodMilliseconds = 60'000;
 
 // Returns the value for RuleRecord::is_recorded: true if the rule depends on admission requests
 // that the webhook records, because a watch does not show enough.
-bool IsRecorded(const TriggerRule& rule, const RuleRecord& record) {
-  if (rule.synchronizes) return record.deletes && DependsOnRequest(rule);
+bool IsRecorded(const TriggerRule& rule) {
+  if (rule.synchronizes) return rule.DeletesObjects() && !rule.orphans && rule.needs_request();
   return rule.on_requests && !rule.follows_watch();
 }
 
@@ -31,6 +30,12 @@ bool KnowsTriggersOnlyAsRequests(const RuleRecord& record) {
   return record.is_recorded && !record.deletes;
 }
 
+// Returns the `uid` of an AdmissionRequest in JSON, or "" if it has none.
+std::string UidOfRequest(const std::string& request) {
+  base::Arena arena;
+  return std::string(json::Parse(request, arena).value_or(doc::Value()).StringAt("uid"));
+}
+
 }  // namespace
 
 TriggerController::TriggerController(Environment& env, ReportQueue& reports)
@@ -38,27 +43,14 @@ TriggerController::TriggerController(Environment& env, ReportQueue& reports)
       reports_(reports),
       journal_(env),
       began_(uv_now(env.loop())),
-      triggers_(env, std::bind_front(&TriggerController::OnTrigger, this), [this] { SweepNew(); }),
-      generated_(env, states_, checkpoint_.rules,
-                 {std::bind_front(&TriggerController::OnGenerated, this),
-                  std::bind_front(&TriggerController::OnMoved, this), [this] { SweepNew(); },
-                  [this](const Owner& owner) { return queue_->IsRunning(owner.trigger_uid); },
-                  [this](const Owner& owner) {
-                    const auto state = rules_.find(owner.rule);
-                    return triggers_.Find(owner.trigger_uid) == nullptr &&
-                           (state == rules_.end() || state->second->IsSwept());
-                  }}),
-      removed_(env, checkpoint_.rules, generated_, held_, states_,
-               {std::bind_front(&TriggerController::ObstaclesToDeletion, this),
-                [this] {
-                  save_.StartWithin(0);
-                  for (const auto& [id, state] : rules_) OfferInheritance(state);
-                  offer_.StartWithin(0);
-                },
-                [this] { OfferToTenants(); }}),
-      grace_periods_(env, states_,
-                     {[this](const Owner& owner) { OnGenerated(owner, kResync, nullptr); },
-                      std::bind_front(&TriggerController::ObstacleToDeletion, this)}),
+      next_poll_(began_ + kPollPeriodMilliseconds),
+      triggers_(env, std::bind_front(&TriggerController::OnTrigger, this),
+                [this] { BeginPasses(); }),
+      removed_(env, checkpoint_.rules,
+               [this](const std::string& id) {
+                 save_.StartWithin(0);
+                 synchronizer_->OnRuleChanged(id);
+               }),
       load_(env.loop(), [this] { Load(); }),
       save_(env.loop(), [this] { Save(); }),
       publish_(env.loop(), [this] { Publish(); }),
@@ -74,82 +66,67 @@ void TriggerController::Load() {
   const auto read = [](Environment& env) { return ReadState(env.client, env); };
   jobs_.Run(read, [this](base::Result<StoredState> state) {
     env_.complaints.Tell("read the journal", state.ok() ? "" : state.error().message);
-    if (!state.ok()) return load_.Start(1000);
-    saved_ = checkpoint_ = state->checkpoint;
-    NoteUpgrade(*env_.view, checkpoint_);
-    if (checkpoint_.start == 0) {
-      checkpoint_.start = env_.started;
-      WarnOfNewJournal(env_);
-    }
-    store_.emplace(env_, states_, std::move(state->origins));
-    for (auto& [id, record] : checkpoint_.rules) {
-      store_->Load(id);
-      if (prediction().HoldsObjectsOfMissing(record) && env_.view->catalog->FindRule(id) == nullptr)
-        record.lacks_marks = true;
-    }
-    kept_.emplace(env_, std::bind_front(&TriggerController::OnKeptLoaded, this));
-    publisher_.emplace(env_, std::move(state->backlog));
-    const TriggerQueue::Parts parts{triggers_,
-                                    generated_,
-                                    reports_,
-                                    states_,
-                                    *store_,
-                                    *kept_,
-                                    grace_periods_,
-                                    held_,
-                                    removed_.confirmed(),
-                                    removed_.reserved(),
-                                    offered_,
-                                    inbox_,
-                                    std::bind_front(&TriggerController::SuccessorsOf, this),
-                                    std::bind_front(&TriggerController::UndecidedSuccessor, this)};
-    queue_.emplace(env_, parts);
-    unattended_.emplace(env_, parts, *queue_);
-    Update();
-    Save();
-    Tidy();
-    publish_.Start(kPublishPeriodMilliseconds);
+    state.ok() ? Begin(std::move(*state)) : load_.Start(1000);
   });
+}
+
+void TriggerController::Begin(StoredState state) {
+  saved_ = checkpoint_ = state.checkpoint;
+  NoteUpgrade(*env_.view, checkpoint_);
+  if (checkpoint_.start == 0) {
+    checkpoint_.start = env_.started;
+    WarnOfNewJournal(env_);
+  }
+  records_ = std::make_shared<GenerateRecords>(
+      state.origins, checkpoint_.compares_until.value_or(std::numeric_limits<std::int64_t>::max()));
+  store_.emplace(env_, *records_);
+  kept_.emplace(env_, std::bind_front(&TriggerController::OnKeptLoaded, this));
+  publisher_.emplace(env_, std::move(state.backlog));
+  const auto prepare = [this](const std::string& uid, RuleTask& task) {
+    if (task.rule->synchronizes) synchronizer_->Prepare(uid, task);
+    if (!task.rule->generates) held_.Prepare(task);
+  };
+  const auto learn = [this](const TriggerJob& job, const RuleTask& task,
+                            const RuleOutcome& outcome) {
+    if (task.rule->synchronizes) synchronizer_->Learn(job, task, outcome);
+    if (!task.rule->generates) held_.Learn({task.rule->id, job.uid}, outcome);
+  };
+  queue_.emplace(env_, TriggerQueue::Parts{triggers_, reports_, *store_, *kept_, prepare, learn,
+                                           std::bind_front(&TriggerController::PassOn, this)});
+  synchronizer_.emplace(env_, records_,
+                        Synchronizer::Parts{rules_, checkpoint_.rules, triggers_, *queue_, *store_,
+                                            [this] { return !inbox_ || inbox_->IsCatchingUp(); },
+                                            [this] { BeginPasses(); }});
+  Update();
+  Save();
+  Tidy();
+  publish_.Start(kPublishPeriodMilliseconds);
 }
 
 void TriggerController::Update() {
   if (!queue_) return;
-  removed_.MarkApplied(*store_);
   // Note how far each watch has come first. If a watch is now replaced by one of another API
   // version, the new one resumes from there.
-  NoteProgress();
-  const auto before = rules_;
+  NoteWatchProgress(rules_, triggers_, *queue_, checkpoint_);
   for (const auto& [id, state] : rules_) state->rule = nullptr;
   std::map<std::string, ResourcePtr> wanted;
   bool synchronizes = false;
   for (const TriggerRule& rule : env_.view->catalog->rules()) {
+    removed_.OnLoaded(rule.id);
     if (!rule.IsEnabled(env_.enabled)) {
       checkpoint_.rules.erase(rule.id);
       continue;
     }
-    std::shared_ptr<RuleState>& state = rules_[rule.id];
-    if (state == nullptr || state->policy_uid != rule.policy->uid) {
-      state = std::make_shared<RuleState>();
-      state->incarnation = ++last_incarnation_;
-      const auto old = checkpoint_.rules.find(rule.id);
-      if (has_had_rules_ && old != checkpoint_.rules.end() &&
-          (old->second.is_removed || old->second.policy_uid != rule.policy->uid))
-        state->predecessor = old->second;
-      state->holds_due_deletions = !has_had_rules_ && old != checkpoint_.rules.end() &&
-                                   prediction().HasJustEnded(old->second);
-    }
-    removed_.OnLoaded(rule.id);
-    store_->Load(rule.id);
-    state->id = rule.id;
-    state->policy_uid = rule.policy->uid;
+    RulePtr& state = rules_[rule.id];
+    if (state == nullptr || state->policy_uid != rule.policy->uid)
+      state = std::make_shared<ActiveRule>(ActiveRule{rule.id, rule.policy->uid});
     state->rule = &rule;
-    state->upgraded_at = checkpoint_.upgraded_at.value_or(0);
     state->resources.clear();
     if (rule.follows_watch() || rule.on_existing || rule.synchronizes) {
       for (const ResourcePtr& resource : env_.client.resources()->Matching(rule.resources))
         wanted[resource->Path()] = state->resources[resource->Path()] = resource;
     }
-    for (std::set<std::string>* paths : {&state->swept, &state->followed})
+    for (std::set<std::string>* paths : {&state->passed, &state->followed})
       std::erase_if(*paths,
                     [&](const std::string& path) { return !state->resources.contains(path); });
     NoteRecording(*state);
@@ -157,55 +134,33 @@ void TriggerController::Update() {
     if (state->digest != rule.digest) lifecycle_.Hurry(rule.id);
     synchronizes = synchronizes || rule.synchronizes;
   }
-  for (const auto& [id, state] : before) {
-    if (state->rule != nullptr) continue;
-    removed_.OnSuccessorGone(id);
-    grace_periods_.OnSuccessorGone(id);
-  }
-  has_had_rules_ = true;
-  if (std::erase_if(rules_, [](const auto& item) { return item.second->rule == nullptr; }) != 0)
-    queue_->OnRuleChanged({});
-  grace_periods_.Retain([this](const Owner& owner) {
-    return rules_.contains(owner.rule) && rules_.at(owner.rule)->rule->synchronizes;
-  });
+  std::erase_if(rules_, [](const auto& item) { return item.second->rule == nullptr; });
+  queue_->OnRuleChanged({});
   // The checkpoint keeps resources that are not watched: discovery lacks CRDs while an API server
   // starts.
   for (const auto& [id, record] : checkpoint_.rules) {
-    if (!rules_.contains(id)) {
-      // Only this leader knows that Kyverno may have lost track of an object. Store that fact,
-      // because the next leader must hold the deletion too.
-      generated_.ForEach(id, [this](const Owner& owner, const Downstream& object) {
-        if (object.is_unknown_to_kyverno) store_->MarkUnknownToKyverno(owner, object.uid);
-      });
-      if (record.deletes && env_.enabled.generate) generated_.WatchResourcesOf(record);
-      removed_.OnUnloaded(id);
-    } else if (rules_.at(id)->rule->synchronizes) {
-      // Also watch the resources in which the rule has had objects, because
-      // GeneratedObjects::Search leaves out those that we have lost the permission to delete.
-      generated_.WatchResourcesOf(record);
-    }
-    synchronizes = synchronizes || record.deletes || record.lists_objects;
+    if (!rules_.contains(id)) removed_.OnUnloaded(id);
+    synchronizes = synchronizes || record.lists_objects;
   }
   if (synchronizes && env_.enabled.generate && !std::exchange(has_searched_, true))
-    generated_.Search();
-  generated_.FollowVersions();
+    synchronizer_->generated().Search();
+  synchronizer_->Update();
   triggers_.Want(wanted);
   if (update_requests_) update_requests_->Reconsider();
-  SweepAfterExceptions();
-  SweepNew();
+  BeginPasses();
 }
 
 // A rule switches from recorded requests to the watch when the last excluded user is removed, or
 // the last exception that reads the requester. The watch must then not run the rule for triggers
 // whose requests it has already handled or was exempt from.
-void TriggerController::NoteRecording(RuleState& state) {
+void TriggerController::NoteRecording(ActiveRule& state) {
   const TriggerRule& rule = *state.rule;
   const auto found = checkpoint_.rules.find(state.id);
   if (found == checkpoint_.rules.end() ||
       !rule.WorksAs(state.digest != 0 ? state.digest : found->second.digest))
     return;  // the rule was edited, which ReconcileRule handles
   RuleRecord& record = found->second;
-  const bool was_recorded = std::exchange(record.is_recorded, IsRecorded(rule, record));
+  const bool was_recorded = std::exchange(record.is_recorded, IsRecorded(rule));
   if (rule.synchronizes) return;
   // The rule now needs recorded requests. Warn, because no webhook has recorded what happened
   // between the end of the last leader's watch and now.
@@ -222,96 +177,122 @@ void TriggerController::ReconcileRule(const std::string& id,
                                       const controllers::WorkQueue::Done& done) {
   const auto found = rules_.find(id);
   if (found == rules_.end()) return done({});
-  const std::shared_ptr<RuleState> state = found->second;
+  const RulePtr state = found->second;
   const TriggerRule& rule = *state->rule;
   if (state->digest == rule.digest) return done({});
   RuleRecord fresh{.api_version = rule.policy->uid.empty() ? "" : rule.policy->api_version,
+                   .policy_uid = rule.policy->uid,
                    .since = {},
                    .match_digest = rule.match_digest,
-                   .deletes = rule.synchronizes && !rule.orphans,
-                   .clones_list = rule.clones_list,
-                   .policy_uid = rule.policy->uid};
-  fresh.is_recorded = IsRecorded(rule, fresh);
+                   .is_recorded = IsRecorded(rule)};
+  fresh.TakeSettingsOf(rule);
   jobs_.Run([id, fresh](Environment& env) { return WrittenAt(env.client, id, fresh); },
             [this, id, done, state, fresh, digest = rule.digest](const base::Result<Moment>& at) {
               if (!at.ok()) env_.Fail(Controller::kGenerate, id, at.error());
               if (!at.ok() || state->rule == nullptr || state->rule->digest != digest)
                 return done({true});
-              RuleRecord& record = checkpoint_.rules[id];
-              const RuleRecord old = std::exchange(record, fresh);
-              record.paired = old.paired;
-              record.held_targets = old.held_targets;
-              record.holds_targets_until = old.holds_targets_until;
-              record.lacks_marks = old.lacks_marks;
-              // A record with another policy UID is of a rule that has come back, and so begins
-              // anew.
-              const bool is_known = old.since != Moment() && old.policy_uid == fresh.policy_uid;
-              const bool has_same_triggers =
-                  old.match_digest == fresh.match_digest &&
-                  (!KnowsTriggersOnlyAsRequests(old) || KnowsTriggersOnlyAsRequests(fresh));
-              record.since = is_known && has_same_triggers ? old.since : *at;
-              record.digest = is_known ? old.digest : 0;
-              record.content_digest = is_known ? old.content_digest : 0;
-              record.target_digest = is_known ? old.target_digest : 0;
-              record.has_deleted = is_known && !record.deletes && (old.deletes || old.has_deleted);
-              // The new version is 0 if the policy is gone.
-              record.version = at->version != 0 ? at->version : old.version;
-              if (record.digest == digest && state->digest == 0) record = old;
-              record.was_predicted = state->holds_due_deletions;
-              prediction().NoteUse(record);
-              // A policy that was created under this leader has no objects from before it.
-              const bool is_created_now = !fresh.policy_uid.empty() &&
-                                          state->rule->policy->generation == 1 &&
-                                          at->seconds > began_seconds_;
-              state->is_compared = record.is_compared = old.is_compared || is_created_now;
-              state->followed_since = record.followed_since =
-                  old.followed_since != 0 ? old.followed_since : began_seconds_;
-              // `record.digest` is the version that all triggers have seen, `before` the one that
-              // this leader had, and `digest` the new one.
-              const std::int64_t before = std::exchange(state->digest, digest);
-              const std::int64_t content_before =
-                  std::exchange(state->content_digest, state->rule->content_digest);
-              if (!state->rule->WorksAs(before)) {
-                NoteEditOfValues(*state, before == 0 ? state->content_digest : content_before,
-                                 record);
-                const bool is_swept = before == 0 && state->rule->WorksAs(record.digest);
-                const bool is_first = before == 0 && record.digest == 0;
-                state->change = is_swept   ? RuleChange::kNone
-                                : is_first ? RuleChange::kIntroduced
-                                           : RuleChange::kEdited;
-                state->since = record.since;
-                state->saw_edit = before != 0;
-                state->written = *at;
-                state->swept.clear();
-                queue_->OnRuleChanged(id);
-              }
+              BeginVersion(*state, fresh, *at);
               save_.StartWithin(0);
-              SweepNew();
+              BeginPasses();
               done({});
             });
 }
 
-void TriggerController::NoteEditOfValues(RuleState& state, std::int64_t loaded,
-                                         RuleRecord& record) const {
-  const std::int64_t stored = record.digest == 0 ? state.content_digest : record.content_digest;
-  const RuleVersions& versions = env_.rule_versions;
-  if (!versions.KeepsValuesOf(*state.rule, loaded) ||
-      !versions.KeepsValuesOf(*state.rule, stored)) {
-    state.cause_of_edit = kRuleChanged;
-    return;
+void TriggerController::BeginVersion(ActiveRule& state, RuleRecord fresh, const Moment& written) {
+  const TriggerRule& rule = *state.rule;
+  RuleRecord& record = checkpoint_.rules[state.id];
+  // A record with another policy UID is of a rule that has come back, and so begins anew.
+  const bool is_known = record.since != Moment() && record.policy_uid == fresh.policy_uid;
+  const bool has_same_triggers =
+      record.match_digest == fresh.match_digest &&
+      (!KnowsTriggersOnlyAsRequests(record) || KnowsTriggersOnlyAsRequests(fresh));
+  const bool is_resumed = is_known && state.digest == 0 && record.digest == rule.digest;
+  fresh.since = is_resumed || (is_known && has_same_triggers) ? record.since : written;
+  fresh.digest = is_known ? record.digest : 0;
+  // The new version is 0 if the policy is gone.
+  fresh.version = written.version != 0 ? written.version : record.version;
+  fresh.steady_digest = record.steady_digest;
+  fresh.steady_release = record.steady_release;
+  fresh.resources = record.resources;
+  fresh.held_targets = record.held_targets;
+  fresh.holds_targets_until = record.holds_targets_until;
+  record = std::move(fresh);
+  // `record.digest` is the version that all triggers have seen, and `before` is the one that this
+  // leader had.
+  const std::int64_t before = std::exchange(state.digest, rule.digest);
+  if (rule.WorksAs(before)) return;
+  state.is_new_version = before != 0 || !rule.WorksAs(record.digest);
+  state.since = record.since;
+  state.written = written;
+  state.passed.clear();
+  state.has_begun = false;
+  state.pass_ended_at.reset();
+  queue_->OnRuleChanged(state.id);
+}
+
+void TriggerController::BeginPasses() {
+  constexpr std::uint64_t kWhileCatchingUp = 100;
+  for (const auto& [id, state] : rules_) {
+    const TriggerRule& rule = *state->rule;
+    if (state->digest != rule.digest ||
+        (rule.synchronizes && !synchronizer_->generated().is_synced()))
+      continue;
+    // Wait for the recorded requests. The last leader may have acted on a newer request than the
+    // stored one, and a run with the stored one would undo that.
+    if (rule.synchronizes && rule.needs_request() && (!inbox_ || inbox_->IsCatchingUp())) {
+      passes_.StartWithin(kWhileCatchingUp);
+      continue;
+    }
+    // When an exception ends, a synchronized rule generates the missing objects.
+    const std::uint64_t exceptions = env_.view->catalog->ExceptionsDigest(rule, NowSeconds());
+    bool has_changed = std::exchange(state->exceptions_digest, exceptions) != exceptions &&
+                       rule.synchronizes && state->has_begun;
+    if (has_changed) {
+      for (const std::string& path : state->passed) QueuePass(state, path, /*is_resync=*/true);
+    }
+    // A rule that holds nothing yet has no object that an earlier version has wanted.
+    if (!state->has_begun && rule.synchronizes && !synchronizer_->generated().HoldsAny({id, {}}))
+      checkpoint_.rules[id].NoteSteady(rule);
+    bool has_answered = true;
+    for (const auto& [path, resource] : state->resources) {
+      has_answered = has_answered && (triggers_.IsSynced(path) || triggers_.CannotList(path));
+      if (!triggers_.IsSynced(path) || !state->passed.insert(path).second) continue;
+      QueuePass(state, path, /*is_resync=*/false);
+      state->followed.insert(path);
+    }
+    if (has_answered && !std::exchange(state->has_begun, true)) has_changed = true;
+    if (has_changed && rule.generates) synchronizer_->OnRuleChanged(id);
   }
-  const bool is_only_settings = loaded == state.content_digest && stored == state.content_digest;
-  state.cause_of_edit = is_only_settings ? kResync : kMatchChanged;
-  // The next leader may never have loaded the old version, and must keep the values too.
-  if (record.digest != 0) record.content_digest = state.content_digest;
+}
+
+void TriggerController::QueuePass(const RulePtr& state, const std::string& path, bool is_resync) {
+  const TriggerRule& rule = *state->rule;
+  state->is_pass_done = false;
+  const MissedChanges missed(checkpoint_, *state, path);
+  const bool on_existing = rule.on_existing && !rule.synchronizes &&
+                           (is_resync ? !rule.generates : state->is_new_version);
+  triggers_.ForEach(path, [&](const ObjectRef& ref, const Trigger& trigger) {
+    if (!state->IsInScope(ref)) return;
+    WorkItem item{.rule = state, .is_of_pass = !is_resync};
+    if (!is_resync) missed.AddTo(trigger, item);
+    if (on_existing) item.causes |= kExisting;
+    if (rule.synchronizes) {
+      const unsigned standing = StandingCauses(trigger, rule, state->since);
+      if ((rule.follows_watch() ? standing : standing & kExisting) != 0 ||
+          synchronizer_->Knows({state->id, trigger.uid}))
+        item.causes |= kResync;
+    }
+    if (item.causes != 0) queue_->Add(trigger.uid, ref, std::move(item));
+  });
 }
 
 void TriggerController::OnPauseToggled() {
   if (!queue_) return;
   queue_->OnPauseToggled();
   if (env_.paused) return;
-  grace_periods_.Restart();
-  removed_.Restart();
+  for (const auto& [id, state] : rules_) state->pass_ended_at.reset();
+  AdvanceComparison(/*have_passes_ended=*/false);
+  synchronizer_->sweeper().Resume();
   if (update_requests_) update_requests_->Reconsider();
 }
 
@@ -319,143 +300,170 @@ void TriggerController::OnTrigger(const TriggerWatches::Change& change) {
   using Type = TriggerWatches::Change::Type;
   const std::string path = change.object.resource->Path();
   const Trigger& trigger = change.trigger;
-  if (change.type == Type::kDeleted) queue_->ForgetDeleted(trigger.uid);
   if (inbox_) inbox_->OnChanged(change.object);
-  base::Arena arena;
+  if (change.type == Type::kDeleted) queue_->OnDeleted(trigger.uid);
   for (const auto& [id, state] : rules_) {
     const TriggerRule& rule = *state->rule;
-    if (!state->followed.contains(path) || !IsInScope(rule, change.object)) continue;
-    if (change.type != Type::kDeleted) state->trigger_changed_milliseconds = uv_now(env_.loop());
-    TriggerQueue::Item item{state};
+    if (change.type == Type::kDeleted || !state->followed.contains(path) ||
+        !state->IsInScope(change.object))
+      continue;
+    const Owner owner{id, trigger.uid};
+    WorkItem item{.rule = state,
+                  .urgency = synchronizer_->HoldsAccess(owner) ? controllers::Urgency::kRevocation
+                                                               : controllers::Urgency::kChange};
     const bool is_skipped = (change.is_own && rule.skips_own_requests) ||
                             env_.view->excluded_namespaces.contains(change.object.ns);
-    const bool is_watched =
-        change.type == Type::kCreated ? rule.follows_watch() : rule.watches_updates();
-    if (change.type != Type::kDeleted && is_watched && !is_skipped) {
-      item.causes = change.type == Type::kCreated ? kCreated : kUpdated;
-      item.event = {
-          change.type == Type::kCreated ? trigger.created.seconds : trigger.written.by_anyone,
-          trigger.created.version};
-    } else if (rule.synchronizes && (states_.Of({id, trigger.uid}).has_applied() ||
-                                     // The rule may be generating for this trigger.
-                                     queue_->Has(trigger.uid, id))) {
-      item.causes = is_skipped ? kResync : kTriggerChanged;
-      if (prediction().NeedsEvidence() && !change.last_state.is_null())
-        item.last_state = json::ToString(change.object.resource->Typed(change.last_state, arena));
+    const bool is_created = change.type == Type::kCreated;
+    if (!is_skipped && (is_created ? rule.follows_watch() : rule.watches_updates())) {
+      item.causes = is_created ? kCreated : kUpdated;
+      item.event = {is_created ? trigger.created.seconds : trigger.written.by_anyone,
+                    trigger.created.version};
+    } else if (rule.synchronizes && !is_created && synchronizer_->Knows(owner)) {
+      item.causes = kTriggerChanged;
     }
     if (item.causes != 0) queue_->Add(trigger.uid, change.object, std::move(item));
   }
-  if (change.type == Type::kDeleted) queue_->OnDeleted(trigger.uid);
+  synchronizer_->OnTriggerChanged(change);
 }
 
-void TriggerController::OnGenerated(const Owner& owner, Cause cause, const Downstream* former) {
-  if (former != nullptr && states_.Of(owner).marks.applied.contains(former->uid)) {
-    SyncMarks marks = states_.Of(owner).marks;
-    marks.applied.erase(former->uid);
-    store_->SetMarks(owner, std::move(marks));
-    // The rule may use the name again, but must not take the object for one that has lost its
-    // labels.
-    const Downstream name{former->ref, {}};
-    return OnGenerated(owner, kResync, &name);
+void TriggerController::OnKeptLoaded(const std::vector<KeptTrigger>& all) {
+  for (const KeptTrigger& kept : all) {
+    const auto state = rules_.find(kept.rule);
+    const bool has_rule = state != rules_.end() && state->second->policy_uid == kept.policy_uid;
+    // Release 0.9 kept some work of synchronized rules whose trigger it did not know.
+    if (!has_rule || kept.trigger.resource == nullptr) {
+      PassOn(kept.rule, kept.uid, kept.trigger, kept.request,
+             [this, key = kept.Key()] { kept_->Remove(key); });
+      continue;
+    }
+    if (!kept.request.empty()) inherited_requests_.emplace(kept.rule, UidOfRequest(kept.request));
+    queue_->Add(kept.uid, kept.trigger,
+                {.rule = state->second,
+                 .causes = kept.causes,
+                 .urgency = kept.request.empty() ? controllers::Urgency::kBacklog
+                                                 : controllers::Urgency::kChange,
+                 .request = kept.request,
+                 .order = kept.order,
+                 .mutated = {kept.finished.begin(), kept.finished.end()},
+                 .kept_key = kept.Key()});
   }
-  const auto found = rules_.find(owner.rule);
-  if (found == rules_.end() || !found->second->rule->synchronizes || owner.trigger_uid.empty())
-    return;
-  const RuleState& state = *found->second;
-  const bool is_known = triggers_.Find(owner.trigger_uid) != nullptr;
-  // Nothing is queued if the rule's first pass over all triggers is still to come, since that pass
-  // finds the object. A deleted object of an unknown trigger needs no work either.
-  if (state.followed.empty() ||
-      (!is_known && (former != nullptr || state.followed.size() != state.resources.size())))
-    return;
-  if (former != nullptr) unattended_->OnDeparted(*state.rule, owner, *former);
-  TriggerQueue::Item item{found->second, cause};
-  if (former != nullptr) item.objects = {*former};
-  item.is_sweep = !state.is_compared;  // the watch may have listed the object after the sweep
-  queue_->Add(owner.trigger_uid, {}, std::move(item));
+  if (inbox_) return;
+  inbox_.emplace(env_, guard_, removed_.confirmed(),
+                 std::bind_front(&TriggerController::OnRequest, this));
+  if (env_.tuning.update_requests_from.empty()) return;
+  const auto has_room = [this] {
+    constexpr std::size_t kMaxQueued = 100;
+    return queue_->size() < kMaxQueued &&
+           (!has_searched_ || synchronizer_->generated().is_synced());
+  };
+  update_requests_.emplace(env_, has_room,
+                           std::bind_front(&TriggerController::OnRequestedWork, this));
 }
 
-// Handles an object whose labels now name another rule or trigger. If its update is *held* (waits
-// for the user's approval), it stays held under the new labels.
-void TriggerController::OnMoved(const Owner& from, const Owner& to, const std::string& uid) {
-  if (!rules_.contains(to.rule)) return;
-  if (!rules_.contains(from.rule) && from.trigger_uid == to.trigger_uid)
-    states_.Edit(from).successor = to.rule;
-  store_->CopyHold(from, to, uid);
-  OfferRequests(rules_.at(to.rule), from.rule);
+void TriggerController::OnRequest(const AcceptedRequest& request, std::function<void()> done) {
+  const auto found = rules_.find(request.rule);
+  if (found == rules_.end())
+    return PassOn(request.rule, request.uid, request.trigger, request.is_own ? "" : request.request,
+                  std::move(done));
+  if ((request.is_own && found->second->rule->skips_own_requests) ||
+      inherited_requests_.erase({request.rule, request.request_uid}) != 0)
+    return done();
+  queue_->Add(request.uid, request.trigger,
+              {.rule = found->second,
+               .urgency = controllers::Urgency::kChange,
+               .request = request.request,
+               .done = std::move(done)});
+}
+
+void TriggerController::PassOn(const std::string& id, const std::string& uid,
+                               const ObjectRef& trigger, const std::string& request,
+                               std::function<void()> done) {
+  const auto removed = checkpoint_.rules.find(id);
+  const auto unfinished = std::make_shared<std::size_t>(1);
+  const auto count_down = [unfinished, done = std::move(done)] {
+    if (--*unfinished == 0) done();
+  };
+  for (const auto& [other, state] : rules_) {
+    const TriggerRule& rule = *state->rule;
+    if (request.empty() || removed == checkpoint_.rules.end() ||
+        rule.match_digest != removed->second.match_digest || !FollowsStoredTrigger(rule, request) ||
+        !HasScopeOf(other, id) || !state->IsInScope(trigger))
+      continue;
+    ++*unfinished;
+    queue_->Add(uid, trigger,
+                {.rule = state,
+                 .urgency = controllers::Urgency::kChange,
+                 .request = request,
+                 .done = count_down});
+  }
+  if (*unfinished == 1) NoteDiscarded(env_, id, trigger, uid, "its rule is gone");
+  count_down();
+}
+
+void TriggerController::OnRequestedWork(const RequestedWork& work, std::function<void()> done) {
+  const auto found = rules_.find(work.rule);
+  if (found == rules_.end() || !found->second->IsInScope(work.trigger)) return done();
+  // Kyverno was about to update or delete the objects, so they need no comparison.
+  if (found->second->rule->synchronizes && !work.uid.empty())
+    synchronizer_->Approve({work.rule, work.uid});
+  queue_->Add(work.uid, work.trigger,
+              {.rule = found->second,
+               .causes = work.causes,
+               .request = work.request,
+               .done = std::move(done)});
 }
 
 void TriggerController::NoteProgress() {
-  std::map<std::string, std::optional<Moment>> marks;
-  for (const auto& [id, state] : rules_) {
-    for (const auto& [path, resource] : state->resources) {
-      marks.try_emplace(path, triggers_.Progress(path));
-      if (!state->followed.contains(path)) marks[path].reset();
-    }
-  }
-  std::set<const ActiveRule*> sweeping;
-  queue_->ForEach([&](const ObjectRef&, const TriggerQueue::Item& item) {
-    if (item.is_kept != nullptr && *item.is_kept) return;
-    if (item.is_sweep) sweeping.insert(item.rule.get());
-    if (item.event == Moment()) return;
-    for (const auto& [path, resource] : item.rule->resources) {
-      if (std::optional<Moment>& mark = marks[path])
-        mark = {std::min(mark->seconds, item.event.seconds),
-                std::min(mark->version, item.event.version - 1)};
-    }
+  const std::uint64_t now = uv_now(env_.loop());
+  NoteWatchProgress(rules_, triggers_, *queue_, checkpoint_);
+  // A pass has ended once its work would survive a change of leader. It is settled once each item
+  // has had its quick attempts.
+  std::set<const ActiveRule*> unended, unsettled;
+  queue_->ForEach([&](const ObjectRef&, const WorkItem& item) {
+    if (item.is_of_pass && !item.survives_leader()) unended.insert(item.rule.get());
+    if (item.is_of_pass && !item.failures.quick_retries_exhausted)
+      unsettled.insert(item.rule.get());
   });
-  std::set<std::string> watched;
-  for (const auto& [path, mark] : marks) {
-    if (mark) checkpoint_.handled[path] = *mark;
-    if (checkpoint_.handled.contains(path) && triggers_.Progress(path)) watched.insert(path);
-  }
-  NoteRecentTriggers(std::move(watched));
+  bool have_passes_ended = true;
   for (const auto& [id, state] : rules_) {
-    if (state->digest == 0 || state->swept.size() != state->resources.size() ||
-        sweeping.contains(state.get()))
-      continue;
-    state->has_ended_first_pass = true;
-    RuleRecord& record = checkpoint_.rules[id];
-    record.digest = state->digest;
-    record.content_digest = state->content_digest;
-    // A resource that is not served now may have objects when it returns.
-    if (!state->rule->synchronizes ||
-        (generated_.IsCompleteFor(*state->rule) && !state->resources.empty()))
-      state->is_compared = record.is_compared = true;
+    const bool has_begun = state->has_begun && state->digest == state->rule->digest;
+    if (has_begun && state->passed.size() == state->resources.size() &&
+        !unended.contains(state.get()))
+      checkpoint_.rules[id].digest = state->digest;
+    if (!state->rule->synchronizes) continue;
+    if (!has_begun || unsettled.contains(state.get()) || env_.paused) {
+      have_passes_ended = false;
+    } else if (!state->pass_ended_at) {
+      state->pass_ended_at = now;
+    } else if (now - *state->pass_ended_at >= env_.grace()) {
+      checkpoint_.rules[id].NoteSteady(*state->rule);
+    }
   }
+  AdvanceComparison(have_passes_ended);
 }
 
-// Returns the checkpoint to store. While Portcullis predicts Kyverno's behavior, a rule may have
-// SyncMarks (facts about its generated objects) that are not in the journal yet. For such a rule,
-// the result sets `lacks_marks` and keeps the last saved `target_digest`, so that the next leader
-// rebuilds the marks in ReplaceLostMarks and NoteTarget. At worst, more changes then wait for the
-// user's approval.
-Checkpoint TriggerController::StorableCheckpoint() const {
-  Checkpoint out = checkpoint_;
-  for (auto& [id, record] : out.rules) {
-    if (!prediction().HoldsUnfollowedObjects() || !store_->HasUnsavedMarks(id)) continue;
-    record.lacks_marks = true;
-    const auto old = saved_.rules.find(id);
-    if (old != saved_.rules.end() && old->second.policy_uid == record.policy_uid &&
-        old->second.target_digest != 0)
-      record.target_digest = old->second.target_digest;
-  }
-  return out;
+void TriggerController::AdvanceComparison(bool have_passes_ended) {
+  std::optional<std::int64_t>& until = checkpoint_.compares_until;
+  // Kyverno may write objects for as long as the controllers are paused or disabled.
+  if (until == 0 || env_.paused || !env_.enabled.generate) return;
+  if (!until) records_->CompareUntil(until.emplace(NowSeconds()));
+  const bool has_seen_all = !has_searched_ || synchronizer_->generated().has_listed_all();
+  if (!have_passes_ended || !has_seen_all || removed_.busy() != 0 ||
+      synchronizer_->sweeper().unjudged() != 0)
+    return;
+  synchronizer_->HoldUncompared();
+  store_->Flush();
+  if (!store_->HasUnsaved()) records_->CompareUntil(until.emplace(0));
 }
 
 void TriggerController::Save() {
   save_.Start(is_saving_ ? 100 : kSavePeriodMilliseconds);
   if (is_saving_ || !env_.leads()) return;
   NoteProgress();
-  if (generated_.TakePairingChange()) {
-    for (auto& [id, record] : checkpoint_.rules) generated_.NotePairing(id, record);
-  }
-  const Checkpoint sent = StorableCheckpoint();
-  if (sent != checkpoint_) save_.StartWithin(kPublishPeriodMilliseconds);
-  if (sent == saved_) return;
+  if (checkpoint_ == saved_) return;
   is_saving_ = true;
-  journal_.Set(kCheckpointShard, kCheckpointKey, PackEntry(sent.ToJson()),
-               [this, sent](bool is_stored) {
+  journal_.Set(kCheckpointShard, kCheckpointKey, PackEntry(checkpoint_.ToJson()),
+               [this, sent = checkpoint_](bool is_stored) {
                  is_saving_ = false;
                  if (!is_stored) return save_.StartWithin(1000);
                  saved_ = sent;
@@ -464,91 +472,105 @@ void TriggerController::Save() {
 
 void TriggerController::Publish() {
   publish_.Start(kPublishPeriodMilliseconds);
-  const auto is_starting = [](const auto& item) {
-    return !item.second->is_compared || !item.second->has_ended_first_pass;
+  const std::uint64_t now = uv_now(env_.loop());
+  const auto is_starting = [this](const auto& item) {
+    const auto record = saved_.rules.find(item.first);
+    return record == saved_.rules.end() || record->second.digest != item.second->digest;
   };
-  NoteEndOfPrediction();
-  if (generated_.has_pairing_changed() || std::ranges::any_of(rules_, is_starting))
+  if (!env_.paused &&
+      (saved_.compares_until.value_or(1) != 0 || std::ranges::any_of(rules_, is_starting)) &&
+      env_.enabled.generate)
     save_.StartWithin(0);
-  removed_.MarkApplied(*store_);
-  SweepAfterExceptions();  // an exception may have expired
-  OfferObjects();
+  BeginPasses();  // an exception may have expired, or a list may have failed
+  store_->Flush();
   Backlog backlog;
-  std::set<std::string> with_update;  // the ObjectRef::Key of each trigger
-  queue_->ForEach([&](const ObjectRef& trigger, const TriggerQueue::Item& item) {
-    if (!item.request.empty() && !item.failures.quick_retries_exhausted)
-      with_update.insert(trigger.Key());
+  bool is_polling = false;
+  queue_->ForEach([&](const ObjectRef& trigger, const WorkItem& item) {
+    is_polling = is_polling || item.is_poll;
     // A recorded request that is still in the journal is left out until it counts as failed,
-    // because `portcullis triggers list` reads it from there.
-    if (item.rule->rule != nullptr && (!item.done || item.failures.quick_retries_exhausted))
-      backlog.Add(
-          item.failures.quick_retries_exhausted ? BacklogState::kFailed : BacklogState::kPending,
-          item.rule->id, trigger, item.problem);
+    // because `portcullis triggers list` reads it from there. A poll is routine.
+    const bool has_failed = item.failures.quick_retries_exhausted;
+    if (item.rule->rule != nullptr && (has_failed || (!item.done && !item.is_poll)))
+      backlog.Add(has_failed ? BacklogState::kFailed : BacklogState::kPending, item.rule->id,
+                  trigger, item.problem);
   });
-  grace_periods_.List(backlog);
-  removed_.List(backlog);
-  held_.Retain([this](const Owner& owner, const Downstream& object) {
-    const auto state = rules_.find(owner.rule);
-    const bool is_own = states_.Of(owner).Find(object.uid) != nullptr;
-    if (state == rules_.end()) return removed_.IsUnderWay(owner.rule) && is_own;
-    const TriggerRule& rule = *state->second->rule;
-    const bool has_trigger = triggers_.Find(owner.trigger_uid) != nullptr;
-    if (!rule.synchronizes) return !rule.generates && has_trigger;
-    // An object that belongs to another trigger stays held only while this trigger wants it.
-    return is_own || (has_trigger && generated_.Shows(owner, object) &&
-                      states_.Of(owner).contested.contains(object.ref.Key()));
-  });
-  const auto awaits_update = [&](const Owner& owner) {
-    ObjectRef trigger;
-    return triggers_.Find(owner.trigger_uid, &trigger) != nullptr &&
-           (with_update.contains(trigger.Key()) || (inbox_ && inbox_->Awaits(trigger)));
-  };
-  held_.List(awaits_update, backlog);
-  std::vector<const TriggerRule*> followed;
-  for (const auto& [id, state] : rules_) {
-    if (state->followed.size() == state->resources.size()) followed.push_back(state->rule);
-    if (!state->has_queued_lost_triggers) FindLostTriggers(state);
-    if (!state->rule->synchronizes || !generated_.is_synced() || !checkpoint_.rules.contains(id))
-      continue;
-    for (const auto& [resource, problem] : generated_.ProblemsOf(checkpoint_.rules.at(id)))
-      ListFailureOfRule(id, "its objects are not kept in sync: " + problem, backlog);
+  // Polls get at most a tenth of the time.
+  if (poll_began_ && !is_polling) {
+    next_poll_ = *poll_began_ + std::max(kPollPeriodMilliseconds, 10 * (now - *poll_began_));
+    poll_began_.reset();
   }
-  unattended_->List(followed, backlog);
-  publisher_->Publish(backlog,
-                      queued() == 0 || uv_now(env_.loop()) - began_ > kTidyPeriodMilliseconds);
+  if (env_.paused && poll_began_) poll_began_ = now;
+  if (!poll_began_ && now >= next_poll_ && !env_.paused) {
+    poll_began_ = now;
+    synchronizer_->Poll();
+  }
+  held_.Retain([this](const Owner& owner) {
+    return rules_.contains(owner.rule) && triggers_.Find(owner.trigger_uid) != nullptr;
+  });
+  held_.List(backlog);
+  removed_.List(backlog);
+  synchronizer_->List(backlog);
+  publisher_->Publish(backlog, queued() == 0 || now - began_ > kTidyPeriodMilliseconds);
   env_.journal_usage = std::max(kept_->usage(), inbox_ ? inbox_->usage() : 0);
 }
 
 void TriggerController::Tidy() {
   tidy_.Start(kTidyPeriodMilliseconds);
-  const auto may_exist = [this](const Owner& owner) {
-    const auto state = rules_.find(owner.rule);
-    return state == rules_.end() ||
-           state->second->followed.size() != state->second->resources.size() ||
-           triggers_.Find(owner.trigger_uid) != nullptr ||
-           std::ranges::any_of(state->second->followed,
-                               std::bind_front(&TriggerWatches::IsInterrupted, &triggers_));
-  };
-  generated_.Retain(
-      [&](const Owner& owner) { return rules_.contains(owner.rule) && may_exist(owner); });
-  store_->Tidy([&](const Owner& owner) {
-    const TriggerState& state = states_.Of(owner);
-    if (!rules_.contains(owner.rule) && !removed_.IsUnderWay(owner.rule))
-      return checkpoint_.rules.contains(owner.rule) && !state.objects.empty();
-    const bool protects = state.marks.is_behind || !state.marks.applied.empty();
-    return may_exist(owner) || (protects && !state.objects.empty());
-  });
-  states_.DropEmpty();
+  synchronizer_->Tidy();
+  const GeneratedObjects& generated = synchronizer_->generated();
+  // A policy that does not compile may have been deleted since.
+  for (const auto& [id, record] : checkpoint_.rules) {
+    if (!rules_.contains(id)) removed_.OnUnloaded(id);
+  }
   removed_.NoteVersions();
-  removed_.ForgetEnded();
+  removed_.ForgetEnded([&](const std::string& id) {
+    return checkpoint_.rules.contains(id) && checkpoint_.rules.at(id).lists_objects &&
+           env_.enabled.generate && (!generated.has_listed_all() || generated.HoldsAny({id, {}}));
+  });
   queue_->Tidy();
+}
+
+void TriggerController::RetryFailed() {
+  if (!queue_) return;
+  queue_->RetryFailed();
+  removed_.RetryFailed();
+  synchronizer_->sweeper().Recheck([](const Suspect&) { return true; });
+  // A target that is held may have been annotated.
+  for (const Owner& owner : held_.owners()) {
+    if (ObjectRef trigger;
+        rules_.contains(owner.rule) && triggers_.Find(owner.trigger_uid, &trigger))
+      queue_->Add(owner.trigger_uid, trigger, {rules_.at(owner.rule), kResync | kExisting});
+  }
+  // A new leader knows which targets are held, but not for which triggers.
+  for (const auto& [id, record] : checkpoint_.rules) {
+    if (!rules_.contains(id) || (record.held_targets.empty() && record.holds_targets_until == 0))
+      continue;
+    for (const std::string& path : rules_.at(id)->passed)
+      QueuePass(rules_.at(id), path, /*is_resync=*/true);
+  }
+  if (update_requests_) update_requests_->Reconsider();
+}
+
+void TriggerController::Resync() {
+  if (!queue_) return;
+  if (has_searched_) synchronizer_->generated().Search();
+  if (queued() == 0) held_.OnResync();
+  for (const auto& [id, state] : rules_) {
+    // A rule that computes its targets is not rerun, because old triggers would undo what the
+    // newest has done to their common target.
+    if (state->rule->has_target_expression) continue;
+    for (const std::string& path : state->passed) QueuePass(state, path, /*is_resync=*/true);
+  }
+  synchronizer_->sweeper().Recheck([](const Suspect&) { return true; });
 }
 
 bool TriggerController::Drain() {
   if (!queue_) return true;
   queue_->Stop();
+  synchronizer_->sweeper().Stop();
   if (inbox_) inbox_->Stop();
-  const bool is_idle = queue_->running() == 0 && !triggers_.has_unreported_change();
+  const bool is_idle = queue_->running() == 0 && synchronizer_->sweeper().running() == 0 &&
+                       !triggers_.has_unreported_change();
   if (is_idle) Save();
   // A request that has run must leave the journal, or the next leader would run it again.
   return is_idle && store_->Drain() && !is_saving_ && !kept_->IsSaving() &&
@@ -557,11 +579,12 @@ bool TriggerController::Drain() {
 
 std::size_t TriggerController::queued() const {
   if (!inbox_) return 1;
-  const auto unswept = std::ranges::count_if(rules_, [](const auto& item) {
-    return item.second->swept.size() != item.second->resources.size();
+  const auto unpassed = std::ranges::count_if(rules_, [](const auto& item) {
+    return item.second->passed.size() != item.second->resources.size();
   });
   return queue_->size() + inbox_->size() + lifecycle_.size() + removed_.busy() +
-         static_cast<std::size_t>(unswept) + (update_requests_ ? update_requests_->size() : 0);
+         synchronizer_->sweeper().busy() + static_cast<std::size_t>(unpassed) +
+         (update_requests_ ? update_requests_->size() : 0);
 }
 
 }  // namespace portcullis::background

@@ -1,26 +1,16 @@
 #include "background/triggers/leader/trigger_job.h"
 
-#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstddef>
-#include <optional>
 #include <utility>
 
 #include "background/kyverno_metrics.h"
-#include "background/triggers/journal/stored_request.h"
 #include "background/triggers/run/rule_run.h"
 #include "background/triggers/run/trigger_presence.h"
 
 namespace portcullis::background {
 namespace {
-
-// Returns the outcome for a lost trigger whose objects are all gone or have other labels.
-RuleOutcome WithoutObjects(const RuleTask& task) {
-  RuleOutcome out;
-  for (const Downstream& object : task.state.objects) out.vanished.insert(object.uid);
-  return out;
-}
 
 // Runs the tasks of one job. The rules share one read of the trigger.
 class TaskRunner {
@@ -38,24 +28,15 @@ class TaskRunner {
 
  private:
   base::Result<RuleOutcome> Execute(const RuleTask& task, const ResourcePtr& version) {
-    ObjectRef& trigger = job_.trigger;
-    // Do not search for an unknown trigger if none of its objects could be deleted with it. A rule
-    // that keeps its objects may leave many behind, and each search lists all triggers.
-    if (trigger.resource == nullptr && task.rule->with_trigger != Deletes::kAlways &&
-        std::ranges::none_of(task.state.objects, &Downstream::is_paired))
-      return RuleOutcome();
-    for (std::size_t i = 0; trigger.resource == nullptr && i < task.state.objects.size(); ++i) {
-      PC_ASSIGN(const std::optional<ObjectRef> found,
-                LocateTrigger(writer_.client, task.state.objects[i].ref, job_.uid));
-      if (found) trigger = *found;
-    }
-    if (trigger.resource == nullptr) return WithoutObjects(task);
-    ObjectRef ref = trigger;
+    ObjectRef ref = job_.trigger;
     if (version != nullptr) ref.resource = version;
-    if (!task.request.empty()) return RunRequest(task, ref);
-    PC_ASSIGN(const doc::Value object, ReadTrigger(ref));
-    return RunRule(writer_, view_, task, ref, job_.uid,
-                   MetadataField(object, "uid") == job_.uid ? object : doc::Value());
+    if (!task.request.empty() && !FollowsStoredTrigger(*task.rule, task.request))
+      return RunRequest(task, ref);
+    PC_ASSIGN(const doc::Value read, ReadTrigger(ref));
+    const bool is_gone = MetadataField(read, "uid") != job_.uid || read.is_null();
+    RuleOutcome out = RunRule(writer_, view_, task, ref, is_gone ? doc::Value() : read);
+    out.is_trigger_gone = is_gone;
+    return out;
   }
 
   // Returns null if the trigger is gone. The result is valid until the next call.
@@ -77,18 +58,6 @@ class TaskRunner {
     return read_;
   }
 
-  // Returns true if the rule has already run for a later request than the task's. That happens if a
-  // replica records a request late, or if the last leader could not remove it from the journal.
-  // Running it could give a RoleBinding back to an earlier user.
-  base::Result<bool> IsOvertaken(const RuleTask& task, const ObjectRef& ref) {
-    const std::string& stored = task.state.request;
-    if (!DependsOnRequest(*task.rule) || !IsEarlierWrite(task.request, stored)) return false;
-    // An unchecked review can name a version that the trigger has never had, and must not keep all
-    // real requests from running.
-    PC_ASSIGN(const doc::Value trigger, ReadTrigger(ref));
-    return VersionBefore(stored) < CreationOf(trigger).version;
-  }
-
   base::Result<RuleOutcome> RunRequest(const RuleTask& task, const ObjectRef& ref) {
     PC_ASSIGN(const Presence presence,
               PresenceOf(writer_.client, task.request, ref, job_.uid, task.queued_at));
@@ -97,16 +66,11 @@ class TaskRunner {
       out.why_discarded = "its object is gone, and its name or namespace is in use again";
       return out;
     }
-    PC_ASSIGN(const bool is_overtaken, IsOvertaken(task, ref));
-    if (is_overtaken) {
-      out.why_discarded = "the rule has already run for a later request";
-      return out;
-    }
-    out = RunRule(writer_, view_, task, ref, job_.uid, {});
-    if (out.is_done() || !out.why_discarded.empty()) return out;
+    out = RunRule(writer_, view_, task, ref, {});
+    if (!out.error || !out.why_discarded.empty()) return out;
     // A mutate-existing rule whose trigger is gone gives up without further retries. Its target may
     // have gone with the trigger, and later requests would have to wait for each attempt.
-    const base::ErrorCode code = out.Problem().code;
+    const base::ErrorCode code = out.error->code;
     const bool may_lack_target = !task.rule->generates && code == base::ErrorCode::kInvalid;
     if (!task.has_quick_retry || (may_lack_target && presence == Presence::kGone))
       out.why_discarded = WhyRetriesEnd(presence, code, NowSeconds() - task.queued_at);
@@ -149,16 +113,13 @@ void TriggerJob::ExecuteAll(Environment& env, Writer writer) {
     const bool waits = i != 0 && tasks[i - 1].rule == &rule && outcomes.back().is_repeated();
     const auto begin = std::chrono::steady_clock::now();
     base::Result<RuleOutcome> outcome =
-        waits ? base::Result<RuleOutcome>(outcomes.back().Problem()) : runner.Run(i);
+        waits ? base::Result<RuleOutcome>(*outcomes.back().error) : runner.Run(i);
     turn.End();
     outcomes.push_back(outcome.ok() ? std::move(*outcome) : RuleOutcome());
-    if (!outcome.ok()) {
-      outcomes.back().error = outcome.error();
-      outcomes.back().progress = RuleOutcome::Progress::kCutShort;
-    }
+    if (!outcome.ok()) outcomes.back().error = outcome.error();
     env.counters(ControllerOf(rule)).writes += writes;
     env.policy_metrics.Count(*rule.policy, writes.exchange(0), 0);
-    if (env.kyverno_metrics != nullptr && trigger.resource != nullptr)
+    if (env.kyverno_metrics != nullptr)
       CountResultsOfRule(trigger, outcomes.back().findings,
                          std::chrono::steady_clock::now() - begin, *env.kyverno_metrics);
   }

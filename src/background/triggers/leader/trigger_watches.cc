@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "background/triggers/model/kyverno_prediction.h"
 #include "background/triggers/model/rule_task.h"
 
 namespace portcullis::background {
@@ -23,15 +22,9 @@ void TriggerWatches::Want(const std::map<std::string, ResourcePtr>& resources) {
     Watched& watched = watched_[path];
     watched.resource = resource;
     if (watched.informer) continue;
-    definitions_.LookUp(*resource);
-    const auto store = [this, &watched](const doc::Value& object, const Trigger* previous) {
+    const auto store = [&watched](const doc::Value& object, const Trigger* previous) {
       Trigger out = TriggerOf(*watched.resource, object);
-      if (previous != nullptr && previous->uid == out.uid) {
-        out.is_own = previous->is_own;
-        out.appeared_milliseconds = previous->appeared_milliseconds;
-      } else if (watched.informer->is_synced()) {
-        out.appeared_milliseconds = uv_now(env_.loop());
-      }
+      if (previous != nullptr && previous->uid == out.uid) out.is_own = previous->is_own;
       return out;
     };
     watched.informer.emplace(
@@ -47,12 +40,9 @@ void TriggerWatches::Want(const std::map<std::string, ResourcePtr>& resources) {
 
 Trigger TriggerOf(const ApiResource& resource, const doc::Value& object) {
   base::Arena arena;
-  return {std::string(MetadataField(object, "uid")),
-          HashOf(resource.Updatable(object, arena)),
-          CreationOf(object),
-          LastWriteOf(object),
-          LabelsOf(object).Find(kPolicyNameLabel) != nullptr,
-          IsTerminating(object)};
+  return {std::string(MetadataField(object, "uid")), HashOf(resource.Updatable(object, arena)),
+          CreationOf(object), LastWriteOf(object),
+          LabelsOf(object).Find(kPolicyNameLabel) != nullptr};
 }
 
 void TriggerWatches::OnEvent(Watched& watched, const Informer::Key& key, const Trigger* before,
@@ -61,12 +51,9 @@ void TriggerWatches::OnEvent(Watched& watched, const Informer::Key& key, const T
   const bool is_same = before != nullptr && after != nullptr && before->uid == after->uid;
   if (before != nullptr && !is_same) {
     watched.by_uid.erase(before->uid);
-    changed_({Change::Type::kDeleted, ref, *before, false, watched.informer->deleted()});
+    changed_({Change::Type::kDeleted, ref, *before});
   }
   if (after == nullptr) return;
-  if (is_same && after->is_terminating && !before->is_terminating &&
-      KyvernoPrediction(*env_.view).TakesTerminatingForDeleted())
-    changed_({Change::Type::kDeleted, ref, *after});
   watched.by_uid.emplace(after->uid, key);
   // The time is capped at the present, because clients can write any time into managedFields.
   watched.latest = {
@@ -101,14 +88,11 @@ bool TriggerWatches::CannotList(const std::string& path) const {
          !watched_.at(path).informer->problem().empty();
 }
 
-bool TriggerWatches::IsListRefused(const std::string& path) const {
-  return CannotList(path) && IsAnyOf(watched_.at(path).informer->problem_status(), 403, 404);
-}
-
 bool TriggerWatches::IsInterrupted(const std::string& path) const {
   if (!watched_.contains(path)) return false;
   const Informer& informer = *watched_.at(path).informer;
-  return !informer.problem().empty() && !IsAnyOf(informer.problem_status(), 403, 404);
+  return !informer.problem().empty() && informer.problem_status() != 403 &&
+         informer.problem_status() != 404;
 }
 
 void TriggerWatches::ForEach(
@@ -150,7 +134,8 @@ unsigned ChangesSince(const Trigger& trigger, const TriggerRule& rule, const Mom
 
 unsigned StandingCauses(const Trigger& trigger, const TriggerRule& rule, const Moment& since) {
   if (!rule.synchronizes) return 0;
-  const unsigned changes = ChangesSince(trigger, rule, since);
+  unsigned changes = ChangesSince(trigger, rule, since);
+  if (!rule.follows_watch() && trigger.created > since) changes = kCreated;
   const bool is_existing =
       rule.on_existing && !(trigger.is_own && rule.skips_own_requests && trigger.created > since);
   return ((changes & kCreated) != 0 ? kOnceCreated : 0U) |

@@ -16,7 +16,6 @@
 
 #include "background/cluster/objects.h"
 #include "background/environment.h"
-#include "background/triggers/leader/trigger_definitions.h"
 #include "kube/informer.h"
 
 namespace portcullis::background {
@@ -33,10 +32,6 @@ struct Trigger {
   // True if one of our rules has created the object. An object that is older than the watch counts
   // as ours if it has the labels of a generated object.
   mutable bool is_own = false;
-  bool is_terminating = false;
-  // When the watch first showed the object, by the event loop's clock. It is 0 if the first list of
-  // the resource had the object.
-  std::uint64_t appeared_milliseconds = 0;
 };
 
 Trigger TriggerOf(const ApiResource& resource, const doc::Value& object);
@@ -60,9 +55,6 @@ class TriggerWatches {
     Trigger trigger;
     // True if one of our rules has made this creation or update.
     bool is_own = false;
-    // For a deletion, the object as the watch event showed it, or null if there was no such event.
-    // It is valid only during the callback.
-    doc::Value last_state = {};
   };
 
   // `synced` runs when a resource has been listed for the first time, and `changed` runs for each
@@ -77,8 +69,6 @@ class TriggerWatches {
   bool IsSynced(const std::string& path) const;
   // Returns whether the first list has failed so far, for example for lack of a permission.
   bool CannotList(const std::string& path) const;
-  // Returns whether that is because the list is forbidden, or the resource is not served.
-  bool IsListRefused(const std::string& path) const;
   // Returns whether the watch is cut off by an error that is expected to pass, so that it may lack
   // new objects.
   bool IsInterrupted(const std::string& path) const;
@@ -93,7 +83,6 @@ class TriggerWatches {
   std::optional<Moment> Progress(const std::string& path) const;
   // Returns whether a change waits for the response to our own write, which delays Progress.
   bool has_unreported_change() const { return !held_.empty(); }
-  const TriggerDefinitions& definitions() const { return definitions_; }
 
  private:
   using Informer = kube::Informer<Trigger>;
@@ -119,7 +108,6 @@ class TriggerWatches {
   // response tells whether a change is ours. The timer `release_` tries them again.
   std::vector<Change> held_;
   net::Timer release_;
-  TriggerDefinitions definitions_{env_};
 };
 
 }  // namespace portcullis::background

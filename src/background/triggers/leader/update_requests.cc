@@ -9,7 +9,6 @@
 #include "background/triggers/journal/recorded_request.h"
 #include "background/triggers/model/rule_task.h"
 #include "background/triggers/run/downstream_calls.h"
-#include "background/triggers/run/recorded_update.h"
 #include "engine/review.h"
 #include "json/json.h"
 
@@ -69,10 +68,7 @@ base::Result<std::vector<RequestedWork>> WorkWithoutRequest(ClusterClient& clien
   if (ref.name.empty()) {
     PC_ASSIGN(ref.name, FindByUid(client, *resource, ref.ns, uid));
   }
-  // Kyverno was about to update the generated objects, so the run counts as a change of their
-  // source, which needs no approval. A rule with random values only resyncs, so that they stay.
-  const unsigned cause = rule.is_volatile ? kResync : kSourceChanged;
-  if (ref.is_valid()) out.push_back({rule.id, ref, uid, cause | kOnceCreated | kOnceUpdated});
+  if (ref.is_valid()) out.push_back({rule.id, ref, uid, kAskedByKyverno});
   return out;
 }
 
@@ -117,14 +113,12 @@ base::Result<std::vector<RequestedWork>> WorkOfRequest(ClusterClient& client,
     if (SeesStoredVersion(rule)) {
       PC_ASSIGN(seen, WithStoredVersion(client, given, ref, stored));
     }
-    const bool is_evidence = IsUpdateOfObject(request) && rule.TakesUpdatesAsEvidence();
-    out.push_back(
-        {rule.id, ref, uid, is_evidence ? kUpdated | kUpdateRecorded : 0U, std::move(seen)});
+    out.push_back({rule.id, ref, uid, 0, std::move(seen)});
   } else if (request.operation != Operation::kDelete) {
     out.push_back(
         {rule.id, ref, uid, request.operation == Operation::kCreate ? kCreated : kUpdated});
   } else if (rule.synchronizes) {
-    out.push_back({rule.id, ref, uid, kResync | kDeletedUnderKyverno});
+    out.push_back({rule.id, ref, uid, kResync});
   }
   return out;
 }

@@ -1,5 +1,7 @@
 #include "background/triggers/model/checkpoint.h"
 
+#include <vector>
+
 #include "json/json.h"
 
 namespace portcullis::background {
@@ -14,47 +16,27 @@ std::uint64_t StoredHash(const Value& value) {
   return value.is_int() ? static_cast<std::uint64_t>(value.as_int()) : 0;
 }
 
-std::map<std::string, Pairing> ReadPairings(const Value& stored) {
-  std::map<std::string, Pairing> out;
-  for (const auto& [resource, one] : stored.as_map()) {
-    Pairing& pairing = out[std::string(resource.as_string())] = {
-        IntegerAt(one, {"before"}), ReadUids(one, "except"), ReadUids(one, "newest")};
-    if (!FieldAt(one, {"layouts"}).is_list()) continue;
-    std::set<std::uint64_t>& layouts = pairing.layouts.emplace();
-    for (const Value& layout : doc::Items(one, "layouts")) layouts.insert(StoredHash(layout));
-  }
-  return out;
-}
-
-// Returns the pairings as JSON, or null if there are none.
-Value PairingsValue(const std::map<std::string, Pairing>& pairings, base::Arena& arena) {
-  const auto hashes = [&](const std::set<std::uint64_t>& all) {
-    doc::ListBuilder out;
-    for (const std::uint64_t hash : all) out.Add(HashValue(hash));
-    return out.Build(arena);
-  };
-  doc::MapBuilder out;
-  for (const auto& [resource, one] : pairings)
-    out.Set(resource,
-            MapWithoutUnset(arena, {{"before", Value::Int(one.before)},
-                                    {"except", UidsValue(one.unpaired, arena)},
-                                    {"newest", UidsValue(one.newest, arena)},
-                                    {"layouts", one.layouts ? hashes(*one.layouts) : Value()}}));
-  return pairings.empty() ? Value() : out.Build(arena);
-}
-
 Value IfTrue(bool flag) { return flag ? Value::Bool(true) : Value(); }
 Value IfNotZero(std::int64_t number) { return number == 0 ? Value() : Value::Int(number); }
 
 }  // namespace
 
-std::set<std::string> ReadUids(const Value& holder, std::string_view field) {
-  const std::vector<std::string> uids = doc::StringsAt(holder, field);
-  return {uids.begin(), uids.end()};
+void RuleRecord::TakeSettingsOf(const TriggerRule& rule) {
+  lists_objects = rule.DeletesObjects();
+  deletes = lists_objects && !rule.orphans;
+  matches_events = rule.MatchesEvents();
+  clones_list = rule.clones_list;
+  is_for_create_alone = rule.is_for_create_alone;
+  is_random = rule.is_random;
 }
 
-Value UidsValue(const std::set<std::string>& all, base::Arena& arena) {
-  return all.empty() ? Value() : doc::MakeStringList(arena, all);
+bool RuleRecord::IsSteady(const TriggerRule& rule) const {
+  return rule.WorksAs(steady_digest) && steady_release == PORTCULLIS_VERSION;
+}
+
+void RuleRecord::NoteSteady(const TriggerRule& rule) {
+  steady_digest = rule.digest;
+  steady_release = PORTCULLIS_VERSION;
 }
 
 base::Result<Checkpoint> Checkpoint::Parse(std::string_view text) {
@@ -69,30 +51,35 @@ base::Result<Checkpoint> Checkpoint::Parse(std::string_view text) {
   out.start = IntegerAt(root, {"start"});
   if (const Value time = FieldAt(root, {"upgradedAt"}); time.is_int())
     out.upgraded_at = time.as_int();
+  if (const Value time = FieldAt(root, {"comparesUntil"}); time.is_int())
+    out.compares_until = time.as_int();
   for (const auto& [id, rule] : MapAt(root, "rules").as_map()) {
+    if (!rule.is_map()) continue;
+    const std::vector<std::string> held_targets = doc::StringsAt(rule, "heldTargets");
+    std::vector<std::string> resources = doc::StringsAt(rule, "resources");
+    // Releases up to 0.9 have the resources as the keys of `paired`.
+    for (const auto& [name, pairing] : MapAt(rule, "paired").as_map())
+      resources.emplace_back(name.as_string());
     out.rules[std::string(id.as_string())] = {
         .api_version = std::string(rule.StringAt("apiVersion")),
+        .policy_uid = std::string(rule.StringAt("uid")),
         .since = moment(MapAt(rule, "since")),
         .version = IntegerAt(rule, {"resourceVersion"}),
         .digest = IntegerAt(rule, {"digest"}),
         .match_digest = IntegerAt(rule, {"matchDigest"}),
-        .deletes = BoolAt(rule, {"deletes"}),
-        .clones_list = BoolAt(rule, {"clonesList"}),
-        .policy_uid = std::string(rule.StringAt("uid")),
-        .is_removed = BoolAt(rule, {"removed"}),
-        .paired = ReadPairings(MapAt(rule, "paired")),
-        .target_digest = IntegerAt(rule, {"targetDigest"}),
         .is_recorded = BoolAt(rule, {"recorded"}),
-        .lacks_marks = BoolAt(rule, {"lacksMarks"}),
-        .followed_since = IntegerAt(rule, {"followedSince"}),
-        .is_compared = BoolAt(rule, {"compared"}),
-        .lists_objects = BoolAt(rule, {"listsObjects"}),
-        .has_ended = BoolAt(rule, {"ended"}),
-        .content_digest = IntegerAt(rule, {"contentDigest"}),
-        .held_targets = ReadUids(rule, "heldTargets"),
-        .holds_targets_until = IntegerAt(rule, {"holdsTargetsUntil"}),
-        .has_deleted = BoolAt(rule, {"hasDeleted"}),
-        .was_predicted = BoolAt(rule, {"predicted"})};
+        .deletes = BoolAt(rule, {"deletes"}),
+        .lists_objects = BoolAt(rule, {"listsObjects"}) || BoolAt(rule, {"deletes"}),
+        .matches_events = BoolAt(rule, {"matchesEvents"}),
+        .clones_list = BoolAt(rule, {"clonesList"}),
+        .is_for_create_alone = BoolAt(rule, {"createAlone"}),
+        .is_random = IntegerAt(rule, {"contentDigest"}) != 0,
+        .is_removed = BoolAt(rule, {"removed"}),
+        .resources = {resources.begin(), resources.end()},
+        .steady_digest = IntegerAt(rule, {"steadyDigest"}),
+        .steady_release = std::string(rule.StringAt("steadyRelease")),
+        .held_targets = {held_targets.begin(), held_targets.end()},
+        .holds_targets_until = IntegerAt(rule, {"holdsTargetsUntil"})};
   }
   for (const auto& [name, mark] : MapAt(root, "handled").as_map())
     out.handled[std::string(name.as_string())] = moment(mark);
@@ -112,29 +99,31 @@ std::string Checkpoint::ToJson() const {
   };
   doc::MapBuilder records;
   for (const auto& [id, rule] : rules) {
-    records.Set(id,
-                MapWithoutUnset(arena, {{"apiVersion", rule.api_version},
-                                        {"uid", rule.policy_uid},
-                                        {"since", moment(rule.since)},
-                                        {"resourceVersion", Value::Int(rule.version)},
-                                        {"digest", Value::Int(rule.digest)},
-                                        {"contentDigest", IfNotZero(rule.content_digest)},
-                                        {"matchDigest", Value::Int(rule.match_digest)},
-                                        {"targetDigest", IfNotZero(rule.target_digest)},
-                                        {"deletes", Value::Bool(rule.deletes)},
-                                        {"clonesList", Value::Bool(rule.clones_list)},
-                                        {"removed", IfTrue(rule.is_removed)},
-                                        {"recorded", IfTrue(rule.is_recorded)},
-                                        {"lacksMarks", IfTrue(rule.lacks_marks)},
-                                        {"followedSince", IfNotZero(rule.followed_since)},
-                                        {"compared", IfTrue(rule.is_compared)},
-                                        {"listsObjects", IfTrue(rule.lists_objects)},
-                                        {"ended", IfTrue(rule.has_ended)},
-                                        {"heldTargets", UidsValue(rule.held_targets, arena)},
-                                        {"holdsTargetsUntil", IfNotZero(rule.holds_targets_until)},
-                                        {"hasDeleted", IfTrue(rule.has_deleted)},
-                                        {"predicted", IfTrue(rule.was_predicted)},
-                                        {"paired", PairingsValue(rule.paired, arena)}}));
+    const Value held_targets =
+        rule.held_targets.empty() ? Value() : doc::MakeStringList(arena, rule.held_targets);
+    // After a rollback, release 0.9 keeps a removed rule's Secrets if it has any `contentDigest`.
+    records.Set(
+        id, MapWithoutUnset(arena, {{"apiVersion", rule.api_version},
+                                    {"uid", rule.policy_uid},
+                                    {"since", moment(rule.since)},
+                                    {"resourceVersion", Value::Int(rule.version)},
+                                    {"digest", Value::Int(rule.digest)},
+                                    {"matchDigest", Value::Int(rule.match_digest)},
+                                    {"recorded", IfTrue(rule.is_recorded)},
+                                    {"deletes", Value::Bool(rule.deletes)},
+                                    {"listsObjects", IfTrue(rule.lists_objects)},
+                                    {"matchesEvents", IfTrue(rule.matches_events)},
+                                    {"clonesList", Value::Bool(rule.clones_list)},
+                                    {"createAlone", IfTrue(rule.is_for_create_alone)},
+                                    {"contentDigest", IfNotZero(rule.is_random ? 1 : 0)},
+                                    {"removed", IfTrue(rule.is_removed)},
+                                    {"resources", rule.resources.empty()
+                                                      ? Value()
+                                                      : doc::MakeStringList(arena, rule.resources)},
+                                    {"steadyDigest", IfNotZero(rule.steady_digest)},
+                                    {"steadyRelease", rule.steady_release},
+                                    {"heldTargets", held_targets},
+                                    {"holdsTargetsUntil", IfNotZero(rule.holds_targets_until)}}));
   }
   doc::MapBuilder marks;
   for (const auto& [name, mark] : handled) marks.Set(name, moment(mark));
@@ -144,13 +133,14 @@ std::string Checkpoint::ToJson() const {
     for (const auto& [uid, content] : triggers) contents.Set(uid, HashValue(content));
     paths.Set(path, contents.Build(arena));
   }
-  return json::ToString(
-      MapWithoutUnset(arena, {{"version", Value::Int(1)},
-                              {"start", Value::Int(start)},
-                              {"upgradedAt", upgraded_at ? Value::Int(*upgraded_at) : Value()},
-                              {"rules", records.Build(arena)},
-                              {"handled", marks.Build(arena)},
-                              {"recent", recent.empty() ? Value() : paths.Build(arena)}}));
+  return json::ToString(MapWithoutUnset(
+      arena, {{"version", Value::Int(1)},
+              {"start", Value::Int(start)},
+              {"upgradedAt", upgraded_at ? Value::Int(*upgraded_at) : Value()},
+              {"comparesUntil", compares_until ? Value::Int(*compares_until) : Value()},
+              {"rules", records.Build(arena)},
+              {"handled", marks.Build(arena)},
+              {"recent", recent.empty() ? Value() : paths.Build(arena)}}));
 }
 
 const Moment* Checkpoint::HandledUpTo(const ApiResource& resource) const {

@@ -5,9 +5,6 @@
 // kept in the journal (the Secrets in which the controllers store their state). For example, it
 // tells the next leader which Namespaces a rule has already run for, so that none is missed or
 // repeated.
-//
-// Some fields serve a migration from Kyverno. The controllers then *predict* what Kyverno would do,
-// and *hold* a change that it would not make: they leave the object alone and list it for the user.
 
 #include <cstdint>
 #include <map>
@@ -16,22 +13,18 @@
 #include <string>
 #include <string_view>
 
+#include "background/catalog.h"
 #include "background/cluster/api_resources.h"
 #include "background/cluster/objects.h"
-#include "background/triggers/model/timed_decisions.h"
 #include "base/error.h"
 
 namespace portcullis::background {
-
-// Returns the UIDs in the JSON list `holder[field]`, which may be absent.
-std::set<std::string> ReadUids(const doc::Value& holder, std::string_view field);
-// Returns the UIDs as a JSON list, or null if there are none.
-doc::Value UidsValue(const std::set<std::string>& all, base::Arena& arena);
 
 // What the checkpoint says about one rule. It stays for a while after the rule has been removed.
 struct RuleRecord {
   // The apiVersion of the rule's policy, or empty if the policy was loaded from a file.
   std::string api_version;
+  std::string policy_uid;
   // When the rule got its present `match`. Older triggers run only if the rule asks for that, as
   // with `generateExisting`.
   Moment since;
@@ -41,54 +34,47 @@ struct RuleRecord {
   std::int64_t digest = 0;
   // The digest of what the rule matches. If that changes, `since` starts again.
   std::int64_t match_digest = 0;
-  // True if the rule's generated objects are deleted when the rule is removed.
+  // The rule learns of its triggers from admission requests that the webhook records, and not from
+  // a watch.
+  bool is_recorded = false;
+
+  // The next fields say what becomes of the generated objects once the rule is removed.
+  //
+  // They are deleted, as far as the table of deletions allows.
   bool deletes = false;
-  // True if the rule has a `cloneList`.
+  // `portcullis triggers list` shows those that remain.
+  bool lists_objects = false;
+  bool matches_events = false;
   bool clones_list = false;
-  std::string policy_uid;
+  bool is_for_create_alone = false;
+  bool is_random = false;
   // The removal of the rule is confirmed, so this record has the rule's final settings.
   bool is_removed = false;
-  // For each resource, such as "secrets", the generated objects that a leader has seen while their
-  // trigger existed. Only those may be deleted with the trigger.
-  std::map<std::string, Pairing> paired = {};
-  // A digest of the kind, name and clone source in the rule's `generate`, or 0 if it is unknown.
-  std::int64_t target_digest = 0;
-  // The rule learns of its triggers from admission requests that the webhook records, and not from
-  // a watch. A synchronized rule must meet two more conditions: `deletes` is set, and the rule
-  // needs those requests to generate its objects again.
-  bool is_recorded = false;
-  // The journal may lack some of the rule's holds (SyncMarks), for example because it was full. The
-  // next leader must assume that any object of the rule was held.
-  bool lacks_marks = false;
-  // Since when Portcullis has been in charge of the rule, in Unix seconds, or 0 if that is unknown.
-  std::int64_t followed_since = 0;
-  // Since `followed_since`, each generated object has been compared with what the rule generates,
-  // or the journal notes that its comparison is still due.
-  bool is_compared = false;
-  // The rule is removed, and its objects were meant to be deleted with it. `portcullis triggers
-  // list` shows the objects that remain.
-  bool lists_objects = false;
-  // The rule is removed, and the wait before deleting its objects is over. The record stays only so
-  // that the remaining objects are listed.
-  bool has_ended = false;
-  // For a rule that generates random values, a digest of its text without settings such as
-  // `synchronize`. An edit that leaves this digest unchanged keeps the values. For other rules it
-  // is 0.
-  std::int64_t content_digest = 0;
+
+  // The ApiResource::name of each resource in which the rule has objects.
+  std::set<std::string> resources = {};
+
+  // A rule counts as unchanged while it has this digest and Portcullis has this version. They are
+  // noted once a leader has run the two for a grace period.
+  std::int64_t steady_digest = 0;
+  std::string steady_release = {};
+
   // The UIDs of the objects whose mutation by a mutate-existing rule is held.
   std::set<std::string> held_targets = {};
   // When `held_targets` cannot list every held object, this is a time in Unix seconds, and the
   // mutation of every target created up to that time counts as held. It is 0 if `held_targets` is
   // complete.
   std::int64_t holds_targets_until = 0;
-  // `deletes` is false now, but was true for an earlier version of the policy.
-  bool has_deleted = false;
-  // A leader has predicted Kyverno for this rule. The first leader without the prediction holds the
-  // deletions that are due, and then clears this.
-  bool was_predicted = false;
 
+  // Copies the settings that say what becomes of the generated objects.
+  void TakeSettingsOf(const TriggerRule& rule);
+  bool IsSteady(const TriggerRule& rule) const;
+  void NoteSteady(const TriggerRule& rule);
   bool operator==(const RuleRecord&) const = default;
 };
+
+// The rules whose removal is confirmed, by ID.
+using RemovedRuleSet = std::map<std::string, RuleRecord>;
 
 struct Checkpoint {
   // When the first leader started, in seconds. Earlier changes of triggers start no rule.
@@ -105,6 +91,10 @@ struct Checkpoint {
   // When the journal was upgraded from Portcullis 0.2 or earlier, in Unix seconds, or 0 if it never
   // was. It is nullopt if the checkpoint is new, or if such a release wrote it last.
   std::optional<std::int64_t> upgraded_at;
+  // After a takeover, the objects that were created up to this second are compared with their rules
+  // once. It is 0 when that is done. It is nullopt until it begins, as in a checkpoint that is new
+  // or that release 0.9 wrote last.
+  std::optional<std::int64_t> compares_until;
 
   static base::Result<Checkpoint> Parse(std::string_view text);
   std::string ToJson() const;

@@ -3,12 +3,13 @@
 #include <algorithm>
 #include <chrono>
 #include <iterator>
+#include <set>
 #include <vector>
 
 #include "background/cluster/objects.h"
+#include "go/comma_separated.h"
 #include "go/encoding.h"
 #include "json/json.h"
-#include "patch/json_patch.h"
 #include "schema/names.h"
 #include "schema/schema.h"
 
@@ -40,17 +41,6 @@ bool IsLinkLabel(const Value& key) {
          !IsControllerKey(key.as_string());
 }
 
-// Returns the object's body or its metadata, for comparing. The metadata lacks the link labels.
-Value ContentOfPart(const Value& object, ObjectPart part, base::Arena& arena) {
-  const Value content = ContentOf(object, arena);
-  if (part == ObjectPart::kBody) return doc::WithoutEntry(arena, content, "metadata");
-  doc::MapBuilder labels;
-  for (const auto& [key, value] : LabelsOf(content).as_map()) {
-    if (!IsLinkLabel(key)) labels.Set(key, value);
-  }
-  return doc::WithEntry(arena, MapAt(content, "metadata"), "labels", labels.Build(arena));
-}
-
 // Removes line breaks from the base64 texts in the map `field`, as the API server does when it
 // decodes and encodes them again.
 Value WithoutLineBreaks(const Value& object, std::string_view field, base::Arena& arena) {
@@ -64,50 +54,6 @@ Value WithoutLineBreaks(const Value& object, std::string_view field, base::Arena
   return out.size() == 0 ? object : doc::WithEntry(arena, object, field, out.Build(arena));
 }
 
-// Returns the same maps and lists, with `true` in place of each other value except null.
-Value ShapeOf(const Value& value, base::Arena& arena) {
-  if (value.is_list()) {
-    doc::ListBuilder items;
-    for (const Value& item : value.as_list()) items.Add(ShapeOf(item, arena));
-    return items.Build(arena);
-  }
-  if (!value.is_map()) return value.is_null() ? value : Value::Bool(true);
-  std::vector<doc::MapEntry> fields;
-  for (const auto& [key, member] : value.as_map()) fields.push_back({key, ShapeOf(member, arena)});
-  return doc::MakeMap(arena, fields);
-}
-
-// Returns the entries of managedFields in which a manager other than our controllers and Kyverno's
-// owns fields of this part.
-std::vector<Value> EntriesOfOthers(const Value& object, ObjectPart part) {
-  const auto is_in_part = [part](const doc::MapEntry& field) {
-    const std::string_view name = field.key.as_string();
-    return name != "f:status" && (name == "f:metadata") == (part == ObjectPart::kMetadata);
-  };
-  std::vector<Value> out;
-  for (const Value& entry : doc::Items(MapAt(object, "metadata"), "managedFields")) {
-    if (!IsControllersManager(entry.StringAt("manager")) &&
-        std::ranges::any_of(MapAt(entry, "fieldsV1").as_map(), is_in_part))
-      out.push_back(entry);
-  }
-  return out;
-}
-
-// Returns a hash of which fields this part has, and of which ones other field managers own.
-std::uint64_t LayoutOfPart(const Value& object, ObjectPart part) {
-  base::Arena arena;
-  std::uint64_t out = HashOf(ShapeOf(ContentOfPart(object, part, arena), arena));
-  for (const Value& entry : EntriesOfOthers(object, part)) {
-    const Value fields = doc::WithoutEntry(arena, MapAt(entry, "fieldsV1"), "f:status");
-    out ^= HashOf(
-        MapWithoutUnset(arena, {{"manager", entry.StringAt("manager")},
-                                {"fields", part == ObjectPart::kMetadata
-                                               ? MapAt(fields, "f:metadata")
-                                               : doc::WithoutEntry(arena, fields, "f:metadata")}}));
-  }
-  return out;
-}
-
 // Returns true if the manager of this entry of managedFields has written a label of the rule. If
 // that manager is not a controller, it has restored or copied the object.
 bool OwnsLinkLabel(const Value& entry) {
@@ -115,30 +61,6 @@ bool OwnsLinkLabel(const Value& entry) {
   return std::ranges::any_of(labels.as_map(), [](const doc::MapEntry& label) {
     return label.key.as_string().find(kGeneratePrefix) != std::string_view::npos;
   });
-}
-
-// Returns true if this entry of managedFields comes from an edit, as opposed to the restore of a
-// backup that has created the object.
-bool IsOfEdit(const Value& entry, const Value& object) {
-  return !OwnsLinkLabel(entry) || SecondsOf(entry.StringAt("time")) > CreationOf(object).seconds;
-}
-
-// Returns true if another field manager has written fields of this part, other than by restoring
-// the object.
-bool HasEditOfOthers(const Value& object, ObjectPart part) {
-  return std::ranges::any_of(EntriesOfOthers(object, part),
-                             [&](const Value& entry) { return IsOfEdit(entry, object); });
-}
-
-// Returns true if another field manager has set this label or annotation, other than by restoring a
-// backup. `field` is "labels" or "annotations".
-bool IsValueEdited(const Value& object, std::string_view field, std::string_view key) {
-  return std::ranges::any_of(
-      EntriesOfOthers(object, ObjectPart::kMetadata), [&](const Value& entry) {
-        const Value owned = MapAt(MapAt(entry, "fieldsV1"), "f:metadata");
-        return !OwnsLinkLabel(entry) &&
-               MapAt(owned, "f:" + std::string(field)).Find("f:" + std::string(key)) != nullptr;
-      });
 }
 
 // Returns true if a set of managed fields has a value inside a map. The map itself does not count,
@@ -192,32 +114,25 @@ bool IsOriginalIfAdmissionTook(std::chrono::seconds time, const Value& object) {
   return write.by_controllers && write.of_controllers + time.count() >= CreationOf(object).seconds;
 }
 
-// Returns true if the set `fields` has a field that `others` lacks.
-bool HasFieldBeyond(const Value& fields, const Value& others) {
-  return std::ranges::any_of(fields.as_map(), [&](const doc::MapEntry& field) {
-    const Value other = FieldAt(others, {field.key.as_string()});
-    return field.key.as_string() != "." &&
-           (other.is_null() || (field.value.is_map() && HasFieldBeyond(field.value, other)));
-  });
+std::string JoinedTriggerKey(std::string_view group, std::string_view kind, std::string_view ns,
+                             std::string_view name) {
+  return std::string(kind).append(".").append(group).append("/").append(ns).append("/").append(
+      name);
+}
+
+// Returns the name that a trigger must have for `rule` to generate this object, or "" if the text
+// of the rule does not tell.
+std::string_view OnlyTriggerName(const TriggerRule& rule, const ObjectRef& ref) {
+  std::set<std::string_view> names;
+  for (const analysis::Address& address : rule.addresses) {
+    if (!Fits(address, /*trigger=*/{}, ref)) continue;
+    const std::string_view name = address.name.TriggerNameIn(ref.name);
+    names.insert(name.empty() ? address.ns.TriggerNameIn(ref.ns) : name);
+  }
+  return names.size() == 1 ? *names.begin() : "";
 }
 
 }  // namespace
-
-FieldLayout FieldLayout::Of(const Value& object) {
-  return {LayoutOfPart(object, ObjectPart::kBody), LayoutOfPart(object, ObjectPart::kMetadata)};
-}
-
-FieldLayout FieldLayout::AsStored(const Pairing* stored) const {
-  if (stored == nullptr || !stored->layouts) return *this;
-  const std::set<std::uint64_t>& known = *stored->layouts;
-  return {known.contains(body) ? body : 0, known.contains(metadata) ? metadata : 0};
-}
-
-Fingerprint Fingerprint::Of(const Value& object) {
-  base::Arena arena;
-  return {HashOf(ContentOfPart(object, ObjectPart::kBody, arena)),
-          HashOf(ContentOfPart(object, ObjectPart::kMetadata, arena)), FieldLayout::Of(object)};
-}
 
 std::string_view GenerateLabel(const Value& object, std::string_view name) {
   return LabelsOf(object).StringAt(std::string(kGeneratePrefix).append(name));
@@ -271,40 +186,7 @@ bool HasController(const Value& object) {
                              [](const Value& owner) { return BoolAt(owner, {"controller"}); });
 }
 
-bool IsWrittenByOthers(const Value& object) {
-  const LastWrite write = LastWriteOf(object);
-  // Times have whole seconds, and a rule can take an object over in the second of its restore.
-  if (write.by_others == write.of_controllers)
-    return HasEditOfOthers(object, ObjectPart::kBody) ||
-           HasEditOfOthers(object, ObjectPart::kMetadata);
-  return write.by_others > write.of_controllers;
-}
-
-bool HasBodyOfOthers(const Value& object) {
-  const std::int64_t since = LastWriteOf(object).of_controllers;
-  return std::ranges::any_of(EntriesOfOthers(object, ObjectPart::kBody), [&](const Value& entry) {
-    return SecondsOf(entry.StringAt("time")) >= since;
-  });
-}
-
-bool HasValueOfOthers(const Value& object) {
-  base::Arena arena;
-  return std::ranges::any_of(EntriesOfOthers(object, ObjectPart::kBody), [&](const Value& entry) {
-    return IsOfEdit(entry, object) &&
-           OwnsMembers(doc::WithoutEntry(arena, MapAt(entry, "fieldsV1"), "f:metadata"));
-  });
-}
-
-bool IsAppliedByOthers(const Value& object) {
-  // For an RBAC object only a manifest counts, so that a mere edit cannot keep access alive. The
-  // API group comes from managedFields, because a listed object has no apiVersion.
-  const auto is_of_rbac = [](const Value& entry) {
-    return schema::ParseApiVersion(entry.StringAt("apiVersion")).group ==
-           "rbac.authorization.k8s.io";
-  };
-  const std::vector<Value> edits = StandingEdits(object);
-  return std::ranges::any_of(edits, is_of_rbac) ? HasManifestOfOthers(object) : !edits.empty();
-}
+bool HasEditOfOthers(const Value& object) { return !StandingEdits(object).empty(); }
 
 bool HasManifestOfOthers(const Value& object) {
   return std::ranges::any_of(StandingEdits(object), [](const Value& entry) {
@@ -315,45 +197,37 @@ bool HasManifestOfOthers(const Value& object) {
   });
 }
 
-bool GrantsAccess(const ObjectRef& ref, const Value& object) {
-  return IsRbac(*ref.resource) || !GenerateLabel(object, "source-uid").empty();
+std::vector<std::string> RandomKeysOf(const Value& object) {
+  const Value keys = AnnotationOf(object, kRandomKeysAnnotation);
+  if (IsClone(object) || !keys.is_string()) return {};
+  const std::vector<std::string_view> items = go::CommaSeparated(keys.as_string());
+  return {items.begin(), items.end()};
 }
 
-bool HasOwnContent(const ObjectRef& ref, const Value& object, const Fingerprint& synced) {
-  if (GrantsAccess(ref, object) || !HasManifestOfOthers(object)) return false;
-  if (synced.is_known()) return Fingerprint::Of(object).body != synced.body;
-  // The controllers go on owning a field to which somebody applies the same value.
-  base::Arena arena;
-  Value ours = Value::EmptyMap();
-  for (const Value& entry : doc::Items(MapAt(object, "metadata"), "managedFields")) {
-    if (IsControllersManager(entry.StringAt("manager")))
-      ours = patch::ApplyMergePatch(arena, ours, MapAt(entry, "fieldsV1"));
+ObjectType TypeOf(const ApiResource& resource, const Value& object) {
+  return TypeOfObject(resource.group, resource.kind, !RandomKeysOf(object).empty());
+}
+
+bool IsPossession(const ObjectRef& ref, const Value& object) {
+  const ObjectType type = TypeOf(*ref.resource, object);
+  return (IsData(type) || type == ObjectType::kCustomResource) &&
+         (ref.ns.empty() || ref.ns != GenerateLabel(object, "trigger-namespace"));
+}
+
+std::string TriggerKeyOf(const ObjectRef& trigger) {
+  return JoinedTriggerKey(trigger.resource->group, trigger.resource->kind, trigger.ns,
+                          trigger.name);
+}
+
+std::string TriggerKeyOf(const Catalog& catalog, const ObjectRef& ref, const Value& object) {
+  std::string_view name = GenerateLabel(object, "trigger-name");
+  if (name.empty()) {
+    if (const TriggerRule* rule = catalog.FindRule(Owner::Of(object, catalog).rule))
+      name = OnlyTriggerName(*rule, ref);
   }
-  return std::ranges::any_of(StandingEdits(object), [&](const Value& entry) {
-    return HasFieldBeyond(doc::WithoutEntry(arena, MapAt(entry, "fieldsV1"), "f:metadata"), ours);
-  });
-}
-
-bool CanBeEdited(const Value& live, const Value& wanted, ObjectPart part) {
-  base::Arena arena;
-  return HasEditOfOthers(live, part) || !Covers(ShapeOf(ContentOfPart(live, part, arena), arena),
-                                                ShapeOf(ContentOfPart(wanted, part, arena), arena));
-}
-
-Value WithMetadataRestored(const Value& live, const Value& wanted, base::Arena& arena) {
-  const Value replacement = Replacement(live, wanted, arena);
-  Value out = live;
-  for (const std::string_view field : {"labels", "annotations"}) {
-    const Value present = MapAt(MapAt(live, "metadata"), field);
-    doc::MapBuilder pairs;
-    for (const auto& [key, value] : MapAt(MapAt(replacement, "metadata"), field).as_map()) {
-      const Value* kept = present.Find(key.as_string());
-      pairs.Set(key,
-                kept == nullptr || IsValueEdited(live, field, key.as_string()) ? value : *kept);
-    }
-    out = WithMetadata(out, field, pairs.size() == 0 ? Value() : pairs.Build(arena), arena);
-  }
-  return out;
+  return JoinedTriggerKey(GenerateLabel(object, "trigger-group"),
+                          GenerateLabel(object, "trigger-kind"),
+                          GenerateLabel(object, "trigger-namespace"), name);
 }
 
 Value WithGenerateLabels(const Value& object, const policy::PolicyInfo& policy,
@@ -380,21 +254,11 @@ Value WithGenerateLabels(const Value& object, const policy::PolicyInfo& policy,
   return WithMetadata(object, "labels", labels.Build(arena), arena);
 }
 
-Value HandedOver(const Value& live, const Heir& heir, base::Arena& arena) {
-  doc::MapBuilder labels(LabelsOf(live));
-  const auto set = [&](std::string_view name, std::string_view value) {
-    labels.Set(arena.Join({kGeneratePrefix, name}), doc::MakeString(arena, value));
-  };
-  set("trigger-uid", heir.uid);
-  if (const ObjectRef& trigger = heir.trigger; trigger.resource != nullptr) {
-    set("trigger-group", trigger.resource->group);
-    set("trigger-version", trigger.resource->version);
-    set("trigger-kind", trigger.resource->kind);
-    set("trigger-namespace", trigger.ns);
-    if (!GenerateLabel(live, "trigger-name").empty())
-      set("trigger-name", schema::IsLabelValue(trigger.name) ? trigger.name : "");
-  }
-  return WithMetadata(live, "labels", labels.Build(arena), arena);
+Value WithTriggerName(const Value& object, std::string_view name, base::Arena& arena) {
+  if (!schema::IsLabelValue(name)) return object;
+  const Value labels = doc::WithEntry(arena, LabelsOf(object), "generate.kyverno.io/trigger-name",
+                                      doc::MakeString(arena, name));
+  return WithMetadata(object, "labels", labels, arena);
 }
 
 Value Relabelled(const Value& live, const Value& wanted, base::Arena& arena) {
@@ -484,12 +348,12 @@ std::map<std::string, std::string> OwnerLabels(const TriggerRule& rule,
           {prefix + "trigger-uid", trigger_uid}};
 }
 
-Value WithRelease(const Value& object, base::Arena& arena) {
-  return WithAnnotation(object, kOverwriteAnnotation, Value::String("true"), arena);
+Value AnnotationOf(const Value& object, std::string_view key) {
+  return FieldAt(object, {"metadata", "annotations", key});
 }
 
-bool IsReleased(const Value& object) {
-  return MapAt(MapAt(object, "metadata"), "annotations").StringAt(kOverwriteAnnotation) == "true";
+bool AsksForOverwrite(const Value& object) {
+  return doc::DataEqual(AnnotationOf(object, kOverwriteAnnotation), Value::String("true"));
 }
 
 Value WithAnnotation(const Value& object, std::string_view key, const Value& value,
@@ -498,10 +362,6 @@ Value WithAnnotation(const Value& object, std::string_view key, const Value& val
   const Value after = value.is_null() ? doc::WithoutEntry(arena, before, key)
                                       : doc::WithEntry(arena, before, key, value);
   return WithMetadata(object, "annotations", after.size() == 0 ? Value() : after, arena);
-}
-
-Value WithoutRelease(const Value& object, base::Arena& arena) {
-  return IsReleased(object) ? WithAnnotation(object, kOverwriteAnnotation, {}, arena) : object;
 }
 
 }  // namespace portcullis::background

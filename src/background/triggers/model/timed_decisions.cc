@@ -1,42 +1,8 @@
 #include "background/triggers/model/timed_decisions.h"
 
 #include <algorithm>
-#include <utility>
 
 namespace portcullis::background {
-
-std::uint64_t GraceLeft(std::uint64_t since, std::uint64_t grace, std::uint64_t now) {
-  return grace - std::min(grace, now - std::min(since, now));
-}
-
-bool IsOverdue(std::uint64_t since, std::uint64_t grace, std::uint64_t now) {
-  constexpr std::uint64_t kLongestWaitMilliseconds = 60'000;
-  return GraceLeft(since, grace + kLongestWaitMilliseconds, now) == 0;
-}
-
-bool Pairing::Covers(const std::string& uid, std::int64_t created) const {
-  return created < before ? !unpaired.contains(uid) : newest.contains(uid);
-}
-
-Pairing Pairing::Of(std::vector<Object> objects) {
-  std::ranges::sort(objects, {}, &Object::created);
-  Pairing out;
-  std::size_t unpaired_count = 0;
-  for (const Object& object : objects) {
-    if (object.is_paired) out.before = object.created;
-    if (!object.is_paired && ++unpaired_count > kMaxListed) break;
-  }
-  std::set<std::uint64_t> layouts;
-  for (const Object& object : objects) {
-    if (object.is_paired) layouts.insert(object.layout.begin(), object.layout.end());
-    if (object.created < out.before && !object.is_paired) out.unpaired.emplace(object.uid);
-    if (object.created == out.before && object.is_paired && out.newest.size() < kMaxListed)
-      out.newest.emplace(object.uid);
-  }
-  layouts.erase(0);
-  if (layouts.size() <= kMaxLayouts) out.layouts = std::move(layouts);
-  return out;
-}
 
 std::optional<std::uint64_t> Failures::Add(base::ErrorCode error, bool is_crowded,
                                            std::uint64_t now) {

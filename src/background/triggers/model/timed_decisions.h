@@ -1,67 +1,18 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_TIMED_DECISIONS_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_TIMED_DECISIONS_H_
 
-// The decisions of generate and mutate-existing rules that depend on time: when a delayed deletion
-// is due, when failed work is retried, and when to give up on an admission request that the webhook
-// has recorded for the leader. The caller passes the time in, so all functions are pure. Unless
-// stated otherwise, times are milliseconds of a monotonic clock.
+// The decisions of generate and mutate-existing rules that depend on time: when failed work is
+// retried, and when to give up on an admission request that the webhook has recorded for the
+// leader. The caller passes the time in, so all functions are pure. Unless stated otherwise, times
+// are milliseconds of a monotonic clock.
 
-#include <array>
-#include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <set>
-#include <string>
 #include <string_view>
-#include <vector>
 
 #include "base/error.h"
 
 namespace portcullis::background {
-
-// Returns what is left of a grace period, the delay before a generated object is deleted. The
-// period began at `since` and lasts for `grace`. The result is 0 once the deletion is due.
-std::uint64_t GraceLeft(std::uint64_t since, std::uint64_t grace, std::uint64_t now);
-
-// Returns whether the grace period ended at least a minute ago. The deletion then stops waiting for
-// other rules that might want the object but have not listed their triggers yet.
-bool IsOverdue(std::uint64_t since, std::uint64_t grace, std::uint64_t now);
-
-// A generated object is *paired* once a leader has seen it while its trigger existed. Only a paired
-// object is deleted with its trigger. That protects a Secret from a backup, whose labels name the
-// UID of a Namespace that no longer exists.
-//
-// A Pairing tells the next leader which objects of one rule and resource are paired. To stay small,
-// it stores a creation time and the exceptions to it, instead of every UID.
-struct Pairing {
-  static constexpr std::size_t kMaxListed = 500;  // UIDs in each set
-  static constexpr std::size_t kMaxLayouts = 100;
-
-  struct Object {
-    std::string_view uid;
-    std::int64_t created = 0;  // seconds, by the clock of the API server
-    bool is_paired = false;
-    // Hashes of which fields the object has, outside and inside its metadata. An unknown hash is 0.
-    std::array<std::uint64_t, 2> layout = {};
-  };
-
-  // Objects that were created before this second are paired, unless they are in `unpaired`.
-  std::int64_t before = 0;
-  // The UIDs of the older objects that are not paired.
-  std::set<std::string> unpaired;
-  // The UIDs of the paired objects that were created in the second `before` itself.
-  std::set<std::string> newest;
-  // The Object::layout hashes that the paired objects had when they last agreed with their rule.
-  // The next leader uses them to notice edits. It is nullopt if there are too many, or if an
-  // earlier release has stored the Pairing.
-  std::optional<std::set<std::uint64_t>> layouts = {};
-
-  // Returns whether the object with this UID and creation time, in seconds, is paired.
-  bool Covers(const std::string& uid, std::int64_t created) const;
-  // Summarizes `objects`. If a set would grow too large, some paired objects count as unpaired.
-  static Pairing Of(std::vector<Object> objects);
-  bool operator==(const Pairing&) const = default;
-};
 
 // The failures of one rule for one trigger since it last succeeded.
 struct Failures {

@@ -2,13 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include <algorithm>
-#include <deque>
-#include <random>
-#include <string>
-#include <vector>
-
-#include "background/triggers/model/checkpoint.h"
+#include <cstdint>
+#include <optional>
 
 namespace portcullis::background {
 namespace {
@@ -24,39 +19,6 @@ TEST(Decisions, RetriesEndWithTheirObjectOrAfterADay) {
     EXPECT_EQ(WhyRetriesEnd(Presence::kGone, error, 0).empty(), error == ErrorCode::kIo);
     EXPECT_NE(WhyRetriesEnd(Presence::kGone, error, kDay), "");
   }
-}
-
-TEST(Decisions, AGracePeriodIsNeverShortened) {
-  EXPECT_EQ(GraceLeft(1000, 600, 1000), 600U);
-  EXPECT_EQ(GraceLeft(1000, 600, 1599), 1U);
-  EXPECT_EQ(GraceLeft(1000, 600, 1600), 0U);
-  EXPECT_EQ(GraceLeft(1000, 600, 5), 600U);
-  EXPECT_EQ(GraceLeft(1000, 0, 1000), 0U);
-}
-
-TEST(Decisions, TheCheckpointNeverPairsWhatNoLeaderHasPaired) {
-  std::mt19937 random(1);
-  for (int round = 0; round < 40; ++round) {
-    std::deque<std::string> uids;
-    std::vector<Pairing::Object> objects;
-    const std::size_t count = random() % 2 == 0 ? 20 : 1500;
-    for (std::size_t i = 0; i < count; ++i)
-      objects.push_back({uids.emplace_back(std::to_string(i)),
-                         1 + static_cast<std::int64_t>(random() % 30), random() % 2 == 0});
-    Checkpoint stored;
-    stored.rules["r"].paired["secrets"] = Pairing::Of(objects);
-    const Pairing pairing = Checkpoint::Parse(stored.ToJson())->rules["r"].paired["secrets"];
-    EXPECT_LE(pairing.unpaired.size(), Pairing::kMaxListed);
-    for (const Pairing::Object& object : objects) {
-      const bool is_covered = pairing.Covers(std::string(object.uid), object.created);
-      EXPECT_TRUE(count > Pairing::kMaxListed ? !is_covered || object.is_paired
-                                              : is_covered == object.is_paired);
-    }
-    const auto newest = std::ranges::max(objects, {}, &Pairing::Object::created).created;
-    EXPECT_FALSE(pairing.Covers("restored", newest));
-    EXPECT_FALSE(pairing.Covers("restored", newest + 1));
-  }
-  EXPECT_FALSE(Pairing().Covers("any", 0));
 }
 
 TEST(Decisions, AFailedTriggerWaitsAsLongAsItHasFailed) {

@@ -1,6 +1,3 @@
-// Finds and recognizes *sources*, the objects that generate rules clone, such as a registry Secret
-// that is copied into each Namespace. It also keeps Argo CD's tracking annotation off new clones.
-
 #include "background/triggers/run/clone_sources.h"
 
 #include <algorithm>
@@ -8,24 +5,16 @@
 
 #include "background/cluster/objects.h"
 #include "background/triggers/model/downstream.h"
-#include "background/triggers/run/downstream_calls.h"
 #include "base/text.h"
 
 namespace portcullis::background {
 
 using doc::Value;
 
-namespace {
-
-Value TrackingOf(const Value& object) {
-  return FieldAt(object, {"metadata", "annotations", kTrackingAnnotation});
-}
-
-}  // namespace
-
-Value SourceOf(const Catalog& catalog, const TriggerRule& rule, const RuleLookups& lookups,
-               const ObjectRef& target, const Value& produced) {
-  for (const auto& [resource, object, is_by_name] : lookups.objects) {
+Value SourceOf(const Catalog& catalog, const TriggerRule& rule,
+               const std::vector<ObservedLookups::Read>& reads, const ObjectRef& target,
+               const Value& produced) {
+  for (const auto& [resource, object, is_by_name] : reads) {
     if (rule.is_cel() ? resource->name() == target.resource->name() &&
                             MetadataField(object, "name") == target.name &&
                             MetadataField(object, "namespace") != target.ns &&
@@ -36,40 +25,23 @@ Value SourceOf(const Catalog& catalog, const TriggerRule& rule, const RuleLookup
   return {};
 }
 
-bool IsOwnSource(const Catalog& catalog, const TriggerRule& rule, const RuleLookups& lookups,
-                 const Value& live, const Value& produced) {
-  const auto is_it = [&](const RuleLookups::Read& read) {
-    return MetadataField(read.object, "uid") == MetadataField(live, "uid");
-  };
-  if (!rule.is_cel() || std::ranges::none_of(lookups.objects, is_it)) return false;
-  // A rule's inline data cannot have the label policy-name, so a result with that label is a copy
-  // of `live`.
-  if (Owner::Of(live, catalog).rule == rule.id)
-    return !GenerateLabel(produced, "policy-name").empty();
+bool IsOwnSource(const Catalog& catalog, const TriggerRule& rule,
+                 const std::vector<ObservedLookups::Read>& reads, const ObjectRef& target,
+                 const Value& produced) {
   base::Arena arena;
   const auto payload = [&](const Value& object) {
     return doc::WithoutEntry(arena, ContentOf(object, arena), "metadata");
   };
-  return doc::DataEqual(payload(live), payload(produced)) || lookups.HasReadByName(live);
-}
-
-Value WithoutTracking(const Value& clone, const Value& source, base::Arena& arena) {
-  const bool is_copied =
-      !TrackingOf(source).is_null() && doc::DataEqual(TrackingOf(clone), TrackingOf(source));
-  return is_copied ? WithAnnotation(clone, kTrackingAnnotation, {}, arena) : clone;
-}
-
-Value WithEarlierTracking(const RuleTask& task, const Decision& decision, const Value& live,
-                          const Value& wanted, const Value& source, base::Arena& arena) {
-  const Value copied = TrackingOf(source);
-  if (copied.is_null() || !TrackingOf(wanted).is_null() || IsReleased(live)) return wanted;
-  const bool has_it = doc::DataEqual(TrackingOf(live), copied);
-  const bool has_cause = task.Has(kSourceChanged | kRuleChanged | kObjectEdited);
-  const bool was_held =
-      task.state.marks.held_updates.contains(std::string(MetadataField(live, "uid")));
-  const bool counts = decision.action == Action::kHoldUpdate ? has_it || (was_held && !has_cause)
-                                                             : has_it && !has_cause;
-  return counts ? WithAnnotation(wanted, kTrackingAnnotation, copied, arena) : wanted;
+  return rule.is_cel() && std::ranges::any_of(reads, [&](const ObservedLookups::Read& read) {
+           if (MetadataField(read.object, "name") != target.name ||
+               ObjectRef::Of(read.resource, read.object).Key() != target.Key())
+             return false;
+           // A rule's inline data cannot have the label policy-name, so a result with that label is
+           // a copy of the object that was read.
+           if (Owner::Of(read.object, catalog).rule == rule.id)
+             return !GenerateLabel(produced, "policy-name").empty();
+           return read.is_by_name || doc::DataEqual(payload(read.object), payload(produced));
+         });
 }
 
 base::Result<bool> IsCloneSource(ClusterClient& client, const Catalog& catalog,
@@ -97,36 +69,6 @@ base::Result<bool> IsCloneSource(ClusterClient& client, const Catalog& catalog,
                        }));
   }
   return has_clone;
-}
-
-base::Result<bool> LacksSource(const Writer& writer, const ObjectRef& ref,
-                               const doc::Value& clone) {
-  const std::string_view ns = GenerateLabel(clone, "source-namespace");
-  PC_ASSIGN(const std::string name,
-            FindByUid(writer.client, *ref.resource, ns.empty() ? writer.tenant : ns,
-                      GenerateLabel(clone, "source-uid")));
-  return name.empty();
-}
-
-base::Result<bool> HasSourceReturned(ClusterClient& client, const RuleLookups& lookups,
-                                     const ObjectRef& clone) {
-  bool has_returned = false;
-  for (const SourceRef& read : lookups.sources) {
-    if (has_returned || read.resource->name() != clone.resource->name()) continue;
-    if (read.name.empty() && read.version != 0) {
-      const ListOptions namesakes{.ns = read.ns, .metadata_only = true, .name = clone.name};
-      PC_TRY(client.List(*read.resource, namesakes, [&](const Value& object) {
-        has_returned = MetadataField(object, "namespace") != clone.ns &&
-                       CreationOf(object).version > read.version;
-        return !has_returned;
-      }));
-    } else if (read.is_valid() && read.version == 0 && lookups.misses_object) {
-      base::Arena arena;
-      PC_ASSIGN(const Value object, client.Get(read.Path(), arena));
-      has_returned = !object.is_null();
-    }
-  }
-  return has_returned;
 }
 
 }  // namespace portcullis::background

@@ -23,22 +23,26 @@ base::Error WithRemedy(base::Error error, bool changes_role) {
   return error;
 }
 
-// Returns the managedFields of `live` with Kyverno's Apply entry merged into ours. Returns null if
-// Kyverno has no such entry, or if the two cannot be merged.
-Value WithKyvernoFieldsAsOurs(const Value& live, base::Arena& arena) {
+// A server-side apply removes a field only if an earlier one of the same manager has set it. So
+// this returns the managedFields of `live` with Kyverno's Apply entry, or the entry of our own
+// creation, merged into our Apply entry. Returns null if there is no such entry, or it cannot be
+// merged.
+Value WithEarlierFieldsAsApplied(const Value& live, base::Arena& arena) {
   const auto stored = doc::Items(MapAt(live, "metadata"), "managedFields");
   std::vector<Value> entries(stored.begin(), stored.end());
-  const auto applied_by = [&entries](std::string_view manager) {
-    return std::ranges::find_if(entries, [manager](const Value& entry) {
-      return entry.StringAt("manager") == manager && entry.StringAt("operation") == "Apply" &&
+  const auto entry_of = [&entries](std::string_view manager, std::string_view operation) {
+    return std::ranges::find_if(entries, [&](const Value& entry) {
+      return entry.StringAt("manager") == manager && entry.StringAt("operation") == operation &&
              entry.StringAt("subresource").empty();
     });
   };
-  const auto theirs = applied_by("kyverno-generate");
-  const auto ours = applied_by(kFieldManager);
+  const auto ours = entry_of(kFieldManager, "Apply");
+  auto theirs = entry_of("kyverno-generate", "Apply");
+  if (theirs == entries.end() && ours == entries.end()) theirs = entry_of(kFieldManager, "Update");
   if (theirs == entries.end()) return {};
   if (ours == entries.end()) {
     *theirs = doc::WithEntry(arena, *theirs, "manager", Value::String(kFieldManager));
+    *theirs = doc::WithEntry(arena, *theirs, "operation", Value::String("Apply"));
   } else {
     // A field can have another path in another version.
     if (ours->StringAt("apiVersion") != theirs->StringAt("apiVersion")) return {};
@@ -50,9 +54,9 @@ Value WithKyvernoFieldsAsOurs(const Value& live, base::Arena& arena) {
 
 }  // namespace
 
-base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& ref,
-                                       const Value& live, const Value& wanted,
-                                       const SyncOptions& options, base::Arena& arena) {
+base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& ref, Value live,
+                                       const Value& wanted, const SyncOptions& options,
+                                       base::Arena& arena) {
   const bool applies = options.applies;
   const Value before = ContentOf(live, arena);
   const auto differs = [&](const Value& object) {
@@ -63,16 +67,12 @@ base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& re
   };
   const Value replacement = Replacement(live, wanted, arena);
   if (!differs(replacement)) return Synchronized{false, live};
-  const bool takes_fields = options.takes_kyverno_fields && applies && !writer.plan;
-  if (const Value entries = takes_fields ? WithKyvernoFieldsAsOurs(live, arena) : Value();
+  const bool takes_fields = applies && !writer.plan && !options.is_resync && !options.only_compares;
+  if (const Value entries = takes_fields ? WithEarlierFieldsAsApplied(live, arena) : Value();
       !entries.is_null()) {
     const Value patch = MapWithoutUnset(
         arena, {{"metadata", MapWithoutUnset(arena, {{"managedFields", entries}})}});
-    PC_ASSIGN(const Value patched,
-              writer.Update(ref, live, patch, {.is_merge_patch = true}, arena));
-    SyncOptions rest = options;
-    rest.takes_kyverno_fields = false;
-    return Synchronize(writer, ref, patched, wanted, rest, arena);
+    PC_ASSIGN(live, writer.Update(ref, live, patch, {.is_merge_patch = true}, arena));
   }
   const Value merged = patch::ApplyMergePatch(arena, live, replacement);
   const Value object = !applies ? replacement : writer.plan ? merged : wanted;
@@ -111,27 +111,33 @@ base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& re
   return Synchronized{differs(*stored), *stored};
 }
 
+base::Result<Value> Relabel(const Writer& writer, const ObjectRef& ref, const Value& live,
+                            const Value& wanted, base::Arena& arena) {
+  Value object = Relabelled(live, wanted, arena);
+  if (const Value keys = AnnotationOf(wanted, kRandomKeysAnnotation); !keys.is_null())
+    object = WithAnnotation(object, kRandomKeysAnnotation, keys, arena);
+  if (doc::DataEqual(ContentOf(object, arena), ContentOf(live, arena))) return live;
+  return writer.Update(ref, live, object, {.reason = "this rule and trigger generate it"}, arena);
+}
+
 base::Result<void> DeleteDownstream(const Writer& writer, const ObjectRef& ref, const Value& live,
-                                    Reason reason) {
+                                    std::string_view reason) {
   base::Arena arena;
   base::Result<Value> last = live;
   // A role or binding goes on granting access for as long as a finalizer delays its deletion.
   if (IsRbac(*ref.resource) && !writer.plan &&
       !doc::Items(MapAt(live, "metadata"), "finalizers").empty()) {
-    PC_ASSIGN(const Value whole,
-              writer.client.Get(ref.Path(), arena));  // `live` may be only metadata
-    if (whole.is_null()) return {};
-    Value empty = whole;
+    Value empty = live;
     for (const std::string_view field : {"subjects", "rules", "aggregationRule"})
       empty = doc::WithoutEntry(arena, empty, field);
-    if (!doc::DataEqual(empty, whole))
+    if (!doc::DataEqual(empty, live))
       last = writer.Update(ref, live, empty, {.reason = "a finalizer must not keep its access"},
                            arena);
   }
   PC_TRY(writer.Delete(ref, last.ok() ? *last : live,
                        {.propagation = "Background",
                         .policy = GenerateLabel(live, "policy-name"),
-                        .reason = Explain(reason)}));
+                        .reason = reason}));
   return last.ok() ? base::Result<void>() : last.TakeError();
 }
 

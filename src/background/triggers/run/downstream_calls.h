@@ -18,9 +18,6 @@ struct SyncOptions {
   // Nothing is known to have changed. A difference is then probably the work of the API server,
   // which normalizes values and calls mutating webhooks, so a dry run comes first.
   bool is_resync = false;
-  // Before a server-side apply, move the fields of Kyverno's field manager to ours. Otherwise the
-  // apply would not remove a field that the rule no longer generates.
-  bool takes_kyverno_fields = false;
   // Only find out whether the object differs, and do not update it.
   bool only_compares = false;
   // Why the object is updated, for the log.
@@ -33,14 +30,19 @@ struct Synchronized {
   doc::Value stored = {};
 };
 // Updates `live`, the object in the cluster, if it differs from `wanted`, which the rule generates.
-base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& ref,
-                                       const doc::Value& live, const doc::Value& wanted,
-                                       const SyncOptions& options, base::Arena& arena);
+base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& ref, doc::Value live,
+                                       const doc::Value& wanted, const SyncOptions& options,
+                                       base::Arena& arena);
+
+// Gives `live` the labels of `wanted` that name its holder, and adds the list of its random keys.
+// Nothing else is changed. Returns the stored object.
+base::Result<doc::Value> Relabel(const Writer& writer, const ObjectRef& ref, const doc::Value& live,
+                                 const doc::Value& wanted, base::Arena& arena);
 
 // Deletes a generated object, with background propagation. If it is a role or binding with a
 // finalizer, its rules or subjects are removed first, so that the access ends at once.
 base::Result<void> DeleteDownstream(const Writer& writer, const ObjectRef& ref,
-                                    const doc::Value& live, Reason reason);
+                                    const doc::Value& live, std::string_view reason);
 
 // Lists `resource` in `ns`, and returns the name of the object with this UID, or "" if there is
 // none.

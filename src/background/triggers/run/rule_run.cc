@@ -1,113 +1,75 @@
-// The entry point for running one generate or mutate-existing rule for one trigger, such as a new
-// Namespace. It also derives the *marks* from the result: the facts to store for the next leader,
-// such as which updates are *held* (wait for the user's approval).
-
 #include "background/triggers/run/rule_run.h"
 
 #include <algorithm>
 #include <cstddef>
+#include <vector>
 
-#include "background/triggers/run/downstream_calls.h"
-#include "background/triggers/run/rule_evaluation.h"
+#include "background/triggers/journal/stored_request.h"
 #include "base/shorten.h"
+#include "engine/review.h"
+#include "go/url.h"
+#include "json/json.h"
 
 namespace portcullis::background {
 
 using doc::Value;
-using policy::Outcome;
+
+bool FollowsStoredTrigger(const TriggerRule& rule, const std::string& request) {
+  return rule.FollowsStoredTriggers() && (request.empty() || WritesWholeObject(request));
+}
+
+base::Result<std::vector<match::AdmissionRequest>> RuleRun::Requests(base::Arena& arena) const {
+  std::vector<match::AdmissionRequest> requests;
+  if (!task.request.empty()) {
+    PC_ASSIGN(const Value parsed, json::Parse(task.request, arena));
+    PC_ASSIGN(requests.emplace_back(), engine::ReadRequest(parsed));
+    return requests;
+  }
+  if (object.is_null() || (task.rule->needs_request() && !task.Has(kExisting))) return requests;
+  PC_ASSIGN(const bool is_exempt, evaluator.IsExempt(RequestFor(*trigger.resource, object)));
+  if (is_exempt) return requests;
+  if (task.Has(kCreated | kExisting)) requests.push_back(RequestFor(*trigger.resource, object));
+  if (task.Has(kUpdated))
+    requests.push_back(RequestFor(*trigger.resource, object, match::Operation::kUpdate));
+  return requests;
+}
+
+base::Result<Value> RuleRun::Create(const ObjectRef& ref, const Value& content, bool applies,
+                                    base::Arena& arena) const {
+  base::Result<Value> created = writer.Create(ref, content, {.applies = applies}, arena);
+  if (created.ok()) out.written.push_back(Subject::Of(*created));
+  if (created.ok() || IsTransient(created.error()) || ref.ns.empty()) return created;
+  // A namespace that is missing counts as gone only if it contained the trigger. Any other may be
+  // created in a moment.
+  const bool has_trigger =
+      ref.ns == (trigger.resource->name() == "namespaces" ? trigger.name : trigger.ns);
+  const base::Result<Value> ns =
+      writer.client.Get("/api/v1/namespaces/" + go::PathEscape(ref.ns), arena);
+  if (!ns.ok() || !(ns->is_null() ? has_trigger : IsTerminating(*ns))) return created;
+  if (has_trigger || !task.IsFresh()) return Value();
+  return created;
+}
 
 RuleOutcome RunRule(Writer writer, const PolicyView& view, const RuleTask& task,
-                    const ObjectRef& trigger, const std::string& uid, const Value& object) {
-  writer.tenant = task.rule->policy->info->ns;
+                    const ObjectRef& trigger, const Value& object) {
+  const TriggerRule& rule = *task.rule;
+  writer.tenant = rule.policy->info->ns;
+  Evaluator evaluator(writer.client, view, Evaluator::Use::kWrite);
   RuleOutcome out;
-  if (!object.is_null()) out.trigger_status = RuleOutcome::Trigger::kExists;
-  const RuleEvaluation::Inputs inputs{writer, view, task, uid, out};
-  const auto run = task.rule->generates ? NewGenerateRun(inputs) : NewMutateExistingRun(inputs);
-  if (const base::Result<void> ended = run->Run(trigger, object); !ended.ok()) {
-    out.error = ended.error();
-    if (!out.has_decided_all()) out.progress = RuleOutcome::Progress::kCutShort;
-  }
-  for (Downstream& generated : out.objects) {
-    generated.confirmed_incarnation = task.migration.incarnation;
-    generated.confirmed_digest = task.rule->digest;
-    generated.confirmed_conditions = task.rule->conditions_digest;
-  }
-  // A lasting error comes again after the wait. A transient one ends the wait with an early retry,
-  // unless a search among older triggers must start.
-  if (out.error && IsTransient(*out.error) && !out.awaits_older_triggers()) out.wait = Wait::kNone;
-  if (out.wait != Wait::kNone) out.error.reset();
+  const RuleRun run{writer, evaluator, task, trigger, object, out};
+  const base::Result<void> ended = FollowsStoredTrigger(rule, task.request) ? Apply(run)
+                                   : rule.generates                         ? GenerateOnce(run)
+                                                                            : MutateExisting(run);
+  if (!ended.ok()) out.error = ended.error();
   if (out.is_repeated()) out.findings.clear();
   if (!out.error) return out;
-  out.error->message = base::Shortened(run->Masked(out.error->message), 4096);
+  out.error->message = base::Shortened(evaluator.secrets().Masked(out.error->message), 4096);
   out.findings.resize(std::min<std::size_t>(out.findings.size(), 1));
   for (Finding& finding : out.findings) {
-    finding.outcome = Outcome::kError;
+    finding.outcome = policy::Outcome::kError;
     finding.message = out.error->message;
     std::erase_if(finding.properties, [](const auto& item) { return item.first != "process"; });
   }
-  return out;
-}
-
-SyncMarks MarksAfter(const TriggerState& state, const RuleTask& task, const RuleOutcome& outcome,
-                     const PolicyView& view) {
-  const KyvernoPrediction prediction(view);
-
-  SyncMarks out = state.marks;
-  out.must_recreate = out.must_recreate || outcome.must_recreate;
-  out.applied.insert(outcome.applied.begin(), outcome.applied.end());
-  for (const auto& [uid, is_unknown_to_kyverno] : outcome.unknown_to_kyverno) {
-    out.unknown_to_kyverno.erase(uid);
-    if (is_unknown_to_kyverno) out.unknown_to_kyverno.insert(uid);
-  }
-  for (const Downstream& object : outcome.objects) {
-    if (object.synced.is_known()) out.held_updates.erase(object.uid);
-    if (!prediction.NeedsEvidence()) out.unknown_to_kyverno.erase(object.uid);
-  }
-  if (outcome.has_decided_all()) {
-    std::erase_if(out.held_updates, [&](const auto& item) {
-      const bool is_passing =
-          state.passing_holds.contains(item.first) && !outcome.contested.empty();
-      return state.Find(item.first) == nullptr && !is_passing;
-    });
-  }
-  for (const auto& [uid, hold] : outcome.held_updates) out.held_updates[uid] = hold;
-
-  const auto is_uncompared = [&](const Downstream& object) {
-    return !object.synced.is_known() && !out.held_updates.contains(object.uid);
-  };
-  if (!outcome.IsTriggerGone(task)) {
-    const bool has_compared_all = (outcome.has_decided_all() && outcome.matched) ||
-                                  std::ranges::none_of(state.objects, is_uncompared);
-    // A failed attempt keeps the mark of a takeover, or each retry would have to store it again.
-    const bool awaits_takeover =
-        outcome.wants_takeover || (out.needs_comparison && outcome.error && state.objects.empty());
-    out.needs_comparison =
-        awaits_takeover || (task.migration.needs_comparison && !has_compared_all);
-  }
-  out.is_behind = (out.is_behind && !outcome.has_decided_all()) || out.needs_comparison ||
-                  !out.held_updates.empty() || !outcome.held.empty() ||
-                  prediction.FallsBehind(outcome);
-  return out;
-}
-
-base::Result<std::optional<ObjectRef>> LocateTrigger(ClusterClient& client, const ObjectRef& object,
-                                                     const std::string& uid) {
-  base::Arena arena;
-  PC_ASSIGN(const Value live, client.Get(object.Path(), arena));
-  std::optional<ObjectRef> out;
-  if (uid.empty() || GenerateLabel(live, "trigger-uid") != uid) return out;
-  // The version in the labels may no longer be served.
-  const std::shared_ptr<const ApiResources> served = client.resources();
-  const auto found = std::ranges::find_if(served->all(), [&](const ResourcePtr& one) {
-    return one->kind == GenerateLabel(live, "trigger-kind") &&
-           one->group == GenerateLabel(live, "trigger-group");
-  });
-  const ResourcePtr resource = found == served->all().end() ? nullptr : *found;
-  if (resource == nullptr || !resource->is_stored) return out;
-  out = {resource,
-         std::string(resource->namespaced ? GenerateLabel(live, "trigger-namespace") : ""),
-         {}};
-  PC_ASSIGN(out->name, FindByUid(client, *resource, out->ns, uid));
   return out;
 }
 

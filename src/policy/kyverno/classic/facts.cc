@@ -142,7 +142,6 @@ void ReadDownstreams(const model::Generation& generate, FollowUpRule& out) {
     out.clones_list = out.clones_list || part.clone_list;
     out.has_sources = out.has_sources || out.clones_list || part.clone;
   }
-  out.has_one_target = !generate.has_loops && !out.clones_list;
 }
 
 // Returns true for a generate or mutate-existing rule.
