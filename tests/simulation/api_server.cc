@@ -241,7 +241,8 @@ Response ApiServer::Handle(const Request& request) {
   if (request.target == "/apis/authorization.k8s.io/v1/selfsubjectrulesreviews")
     return {201, Parse(R"({"status":{"resourceRules":[{"verbs":["*"],"apiGroups":["","apps"],
                                      "resources":["configmaps","secrets","deployments",
-                                                  "persistentvolumeclaims"]},
+                                                  "persistentvolumeclaims","persistentvolumes",
+                                                  "namespaces","resourcequotas"]},
         {"verbs":["*"],"apiGroups":["rbac.authorization.k8s.io"],"resources":["rolebindings"]},
         {"verbs":["*"],"apiGroups":["example.com"],"resources":["databases"]}]}})")};
   if (request.target == "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews")

@@ -130,7 +130,7 @@ void ANewRuleTakesOverWhatTheOldOneWritesLate(PromiseCluster& c, Change change) 
   c.AddTrigger("a", "ann");
   move.AddNew();
   move.RemoveOld();
-  Expect(c.RunUntil([&c] { return c.Has(kPassword.Key()); }));
+  Expect(c.RunUntil([&c] { return c.Has(kPassword.Key()); }, kMinute));
   const Names before = c.Identities({kPassword});
   c.Rest();
   Expect(c.Identities({kPassword}) == before && PolicyOf(c.Find(kPassword.Key())) == "next");

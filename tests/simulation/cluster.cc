@@ -338,8 +338,7 @@ const Cluster::Policies& Cluster::CurrentPolicies() {
   }
   auto view = std::make_shared<background::PolicyView>();
   view->catalog = std::make_shared<background::Catalog>(
-      out.builder, snapshot, settings_.kyverno_compat && background::ExcludesUsers(filter_, {}),
-      predicts_kyverno_);
+      out.builder, snapshot, settings_.kyverno_compat && background::ExcludesUsers(filter_, {}));
   view->cache = std::make_shared<lookup::Cache>();
   view->filter = &filter_;
   view->excluded_namespaces = {"portcullis"};

@@ -81,8 +81,9 @@ class EverySort {
                                    {Manifest{.kind = "PersistentVolume"}, &Fates::storage},
                                    {kPullSecret, &Fates::cloned_secret},
                                    {CloneOf("PersistentVolumeClaim"), &Fates::storage},
-                                   {CloneOf("Database"), &Fates::cloned_custom},
                                    {CloneOf("ConfigMap"), &Fates::cloned_other}});
+      // The simulation loads no CRD with the policies, which a classic `clone` would need.
+      if (c.kind().is_cel) sorts_.emplace_back(CloneOf("Database"), &Fates::cloned_custom);
     }
     policy.objects.clear();
     for (const auto& [object, sort] : sorts_) policy.objects.push_back(object);
@@ -395,7 +396,8 @@ void ACauseThatEndsInTheGracePeriodDeletesNothing(PromiseCluster& c) {
 }
 
 void KeptDataGetsItsNeighboursBackAndGoesWithItsTrigger(PromiseCluster& c, bool loses_policy) {
-  const Policy policy{{kClaim, kPassword, kBinding, kConfigMap}};
+  const Policy policy{.objects = {kClaim, kPassword, kBinding, kConfigMap},
+                      .reaches_existing = loses_policy};
   c.Apply(policy);
   c.AddTrigger("a");
   const Names data = c.Identities({kClaim, kPassword});

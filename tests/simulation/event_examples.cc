@@ -56,7 +56,8 @@ void WithoutSynchronizeTheObjectIsTheTeams(PromiseCluster& c) {
   c.Rest();
   c.RemovePolicy();
   c.Rest();
-  Expect(c.CountWrites() == 8);
+  // The selector of a CEL policy also matches the update that removes the label.
+  Expect(c.CountWrites() == (c.kind().is_cel ? 9 : 8));
 }
 
 void TheObjectOfARuleForDeletionsOutlivesItsTrigger(PromiseCluster& c, bool synchronizes) {

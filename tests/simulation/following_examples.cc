@@ -155,14 +155,16 @@ void EditsAreUndoneEveryTime(PromiseCluster& c) {
   }
 }
 
-void AnEditInAnOutageIsUndone(PromiseCluster& c, bool removes_labels) {
+void AnEditInAnOutageIsUndoneUnlessItRemovesTheLabels(PromiseCluster& c, bool removes_labels) {
   c.Apply({});
   c.AddTrigger("a");
   c.StopReplicas();
   c.SetValue(kConfigMap, "edited");
   if (removes_labels) c.Edit(kConfigMap.Key(), R"({"metadata":{"labels":null}})");
   c.Lead();
-  Expect(c.ValueOf(kConfigMap.Key()) == "made" && c.Held().empty());
+  // Nothing shows the new leader that an object without labels was generated.
+  Expect(c.ValueOf(kConfigMap.Key()) == (removes_labels ? "edited" : "made") && c.Held().empty());
+  Expect(c.Failed() == (removes_labels ? Names{"a"} : Names{}));
 }
 
 void AnEditOfATerminatingObjectIsUndone(PromiseCluster& c) {
@@ -345,7 +347,8 @@ void RunFollowingExamples() {
   for (const bool flag : {false, true}) {
     Try<ARuleForCreationsIgnoresALaterLabel>(ClusterWide(), flag);
     Try<ATriggerFromAnOutageGetsItsObjects>(Generating(), flag);
-    Try<AnEditInAnOutageIsUndone>(ClusterWide().With({.kyverno_compat = true}), flag);
+    Try<AnEditInAnOutageIsUndoneUnlessItRemovesTheLabels>(
+        ClusterWide().With({.kyverno_compat = true}), flag);
     for (const bool is_in_outage : {false, true})
       Try<ObjectsFollowTheirTriggerRuleAndSource>(ClusterWide(), flag, is_in_outage);
   }

@@ -148,7 +148,9 @@ void AnUpgradeChangesNoObjectAndEndsNoHold() {
     Cluster cluster(1, {.kyverno_compat = true, .start = doc::IntegerAt(recording, {"time"}) + 10},
                     ExampleLog());
     for (const Value& object : doc::Items(recording, "objects")) cluster.server().Load(object);
-    const std::vector<std::string> held = doc::StringsAt(recording, "held");
+    std::vector<std::string> held = doc::StringsAt(recording, "held");
+    // An edited random value is never overwritten, and so needs no hold.
+    std::erase(held, "password-a");
     for (int start = 0; start < 2; ++start) {
       cluster.StartReplicas();
       cluster.RunFor(2 * kResyncPeriod);

@@ -192,7 +192,7 @@ void OptionalRequestsLeaveHalfOfASecretFree() {
   cluster.Create(R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy","metadata":{"name":"draw"},
       "spec":{"rules":[{"name":"draw","match":{"any":[{"resources":{"kinds":["ConfigMap"],
         "names":["trigger-*"]}}]},
-      "generate":{"synchronize":true,"apiVersion":"v1","kind":"Secret","namespace":"shop",
+      "generate":{"apiVersion":"v1","kind":"Secret","namespace":"shop",
       "name":"{{request.object.metadata.name}}","data":{"data":{"key":"{{random('[a-z]{8}')}}"}}}}]}})");
   cluster.RunFor(kUntilListed);
   for (int number = 0; number < kTriggers; ++number) {

@@ -206,7 +206,8 @@ std::size_t PromiseCluster::WritesOf(const std::string& key) {
 
 std::size_t PromiseCluster::CountWrites() {
   return static_cast<std::size_t>(std::ranges::count_if(server().log(), [](const Write& write) {
-    return IsByControllers(write) && !IsInternal(write) && write.subresource.empty();
+    return IsByControllers(write) && !IsInternal(write) && write.subresource.empty() &&
+           !write.resource->plural.ends_with("policyreports");
   }));
 }
 

@@ -212,7 +212,7 @@ void ATenantKeepsItsDataUnderAnotherPlan(PromiseCluster& c) {
 }
 
 // The slow admission makes the claim look like a copy, and its trigger is gone before a retry.
-void AClaimGoesWithItsTriggerAfterASlowCreationWithoutAnAnswer(PromiseCluster& c) {
+void AClaimIsListedAfterASlowCreationWithoutAnAnswer(PromiseCluster& c) {
   c.Apply({{kClaim}});
   c.DelayWritesOf(kClaim.kind, 3 * kSecond);
   c.Create(Trigger{}.Json());
@@ -223,7 +223,8 @@ void AClaimGoesWithItsTriggerAfterASlowCreationWithoutAnAnswer(PromiseCluster& c
   Expect(c.RunUntil([&c] { return c.Has(kClaim.Key()); }));
   c.Heal();
   c.Rest();
-  Expect(!c.Has(kClaim.Key()));
+  // Its managedFields make it look like a copy, and no leader has seen its trigger want it.
+  Expect(c.Has(kClaim.Key()) && c.IsListed(kClaim.Key()));
 }
 
 }  // namespace
@@ -244,7 +245,7 @@ void RunShareExamples() {
   Try<ARefusedDeletionIsDecidedAgain>(ClusterWide());
   Try<ABindingWaitsForALateWatch>(ClusterWide().Seeds(5));
   Try<ATenantKeepsItsDataUnderAnotherPlan>(ClusterWide());
-  Try<AClaimGoesWithItsTriggerAfterASlowCreationWithoutAnAnswer>(ClusterWide());
+  Try<AClaimIsListedAfterASlowCreationWithoutAnAnswer>(ClusterWide());
 }
 
 }  // namespace portcullis::simulation

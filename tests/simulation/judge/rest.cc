@@ -69,7 +69,14 @@ class RestJudge {
   // Returns whether the rule has to create the trigger's missing objects.
   bool IsServed(const Wish& wish) const {
     if (wish.rule->generates_existing) return true;
-    const std::int64_t added = past_.LifeOf(wish.rule->policy_uid).front()->version;
+    const Writes& policy = past_.LifeOf(wish.rule->policy_uid);
+    std::int64_t added = policy.front()->version;
+    // If no leader has seen the policy's first version, its rules are as old as its last edit.
+    for (const Write* edit : policy) {
+      if (!IsByControllers(*edit) &&
+          past_.HasTrouble(policy.front()->time, policy.front()->time + kFewSeconds))
+        added = edit->version;
+    }
     for (const Write* stored : past_.LifeOf(UidOf(wish.trigger))) {
       if (stored->version < added || OperationOf(*stored).empty()) continue;
       // The write has served the trigger if the controllers had the time to see it match.
@@ -96,8 +103,7 @@ class RestJudge {
                                  wanted.key.substr(last + 1)))
       return "another webhook refuses its creation";
     if (!past_.IsRequesterKnown(wish)) return "the requester is unknown";
-    if ((wanted.is_clone || wanted.key.starts_with("rolebindings/")) &&
-        contract_.IsBarred(wish.trigger, wanted.key, now_))
+    if ((wanted.is_clone || wanted.key.starts_with("rolebindings/")) && IsBarred(wish.trigger))
       return "a new trigger of an old name gets no access yet";
     return IsServed(wish) ? "" : "the trigger is older than the rule";
   }
@@ -112,14 +118,20 @@ class RestJudge {
     if (!contract_.MayKeep(wish, object)) return "a namespaced policy cannot take it";
     if (contract_.IsOfPredecessor(object, wish.trigger))
       return MayOutliveNamesake(object, wish.trigger) ? "it is a predecessor's data" : "";
-    if (contract_.SortOf(object) == Sort::kAccess &&
-        contract_.IsBarred(wish.trigger, KeyOfObject(object), now_))
+    if (contract_.SortOf(object) == Sort::kAccess && IsBarred(wish.trigger))
       return "a new trigger of an old name gets no access yet";
     const auto keeps = [&](const Wish& holder) {
       return holder.Holds(object) && (holder.outcome.fails || holder.Find(object) != nullptr);
     };
     return std::ranges::any_of(past_.WishesAt(past_.last()), keeps) ? "it follows another trigger"
                                                                     : "";
+  }
+
+  // Returns whether any object of the trigger's predecessor stays, even one that no rule wants.
+  bool IsBarred(const Value& trigger) const {
+    return std::ranges::any_of(std::views::values(past_.objects()), [&](const Value& object) {
+      return contract_.IsOfPredecessor(object, trigger);
+    });
   }
 
   // Normally the predecessor's object is deleted before the new trigger is 30 seconds old.

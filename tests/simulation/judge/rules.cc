@@ -21,6 +21,14 @@ std::string KeyFor(std::string_view kind, std::string_view ns, std::string_view 
   return Fill("%1s/%2/%3", {plural, ns, name});
 }
 
+// What becomes of the objects after the rule's deletion is no part of what the rule wants.
+std::string TextWithoutOrphaning(const Value& rule, std::string_view field) {
+  base::Arena arena;
+  const Value settings =
+      doc::WithoutEntry(arena, MapAt(rule, field), "orphanDownstreamOnPolicyDelete");
+  return json::ToString(doc::WithEntry(arena, rule, field, settings));
+}
+
 std::vector<std::string> SplitAt(char separator, std::string_view text) {
   std::vector<std::string> out(1);
   for (const char letter : text)
@@ -202,7 +210,7 @@ std::vector<Rule> RulesOf(const Value& policy, ApiServer& server) {
     const auto has = [&](std::string_view setting) {
       return doc::BoolAt(spec, {"evaluation", setting, "enabled"});
     };
-    rule.text = json::ToString(spec);
+    rule.text = TextWithoutOrphaning(spec, "evaluation");
     rule.operations = doc::StringsAt(
         doc::Items(MapAt(spec, "matchConstraints"), "resourceRules").front(), "operations");
     rule.synchronizes = has("synchronize");
@@ -215,7 +223,7 @@ std::vector<Rule> RulesOf(const Value& policy, ApiServer& server) {
   for (const Value& part : doc::Items(spec, "rules")) {
     if (part.Find("generate") == nullptr) continue;
     rule.name = part.StringAt("name");
-    rule.text = json::ToString(part);
+    rule.text = TextWithoutOrphaning(part, "generate");
     rule.parts = {part};
     rule.operations = doc::StringsAt(FilterOf(part, "match"), "operations");
     rule.synchronizes = doc::BoolAt(part, {"generate", "synchronize"});

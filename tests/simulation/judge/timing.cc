@@ -43,7 +43,9 @@ void JudgeTiming(const Timeline& past, Verdict& verdict) {
     // A new leader reports a failure again, in the policy's status and the trigger's report.
     const bool is_reported_again =
         (write.subresource == "status" || write.resource->kind.ends_with("Report")) &&
-        past.evidence().troubles.back().from <= write.time;
+        std::ranges::any_of(past.evidence().troubles, [&](const Trouble& restart) {
+          return past.evidence().rest < restart.from && restart.from <= write.time;
+        });
     if (write.time > past.evidence().rest && !is_reported_again)
       verdict.Break("rest", write.Key() + " is written at rest");
   }

@@ -198,7 +198,11 @@ class WriteJudge {
       if (rule.generates_existing) return;
       const Write& added = *past_.LifeOf(rule.policy_uid).front();
       for (const Write* stored : past_.LifeOf(TriggerUidOf(object))) {
-        if (stored->version > added.version && stored->version < write_.version &&
+        // A write counts if the controllers may have learnt of it only after the policy.
+        const bool is_late = stored->time + kFewSeconds > added.time ||
+                             (past_.HasTrouble(stored->time, stored->time + kFewSeconds) &&
+                              past_.HasTrouble(added.time, added.time));
+        if (is_late && stored->version < write_.version &&
             rule.StartsOn(stored->before.is_null() ? "CREATE" : "UPDATE"))
           return;
       }
