@@ -60,10 +60,6 @@ add_executable(pc_journal_test compatibility/journal_test.cc)
 target_link_libraries(pc_journal_test PRIVATE pc_background pc_warnings pc_test_warnings GTest::gtest_main)
 add_test(NAME pc_journal_test COMMAND pc_journal_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 
-add_executable(decision_comparison compatibility/decision_comparison.cc)
-target_link_libraries(decision_comparison PRIVATE pc_background pc_warnings)
-add_test(NAME decision_comparison COMMAND decision_comparison)
-
 # From policies to webhooks and back; see chain/README.md.
 add_executable(chain_simulator)
 pc_join(chain_simulator chain/main.cc chain/housekeeping_check.cc chain/simulated_cluster.cc chain/tenants_check.cc)

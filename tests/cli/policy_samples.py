@@ -121,10 +121,7 @@ def in_versions(*versions):
 
 def generates_if(key):
     return classic(
-        "p",
-        "Namespace",
-        preconditions={"all": [{"key": key, "operator": "Equals", "value": "a"}]},
-        generate=BINDING,
+        "p", "Namespace", preconditions={"all": [{"key": key, "operator": "Equals", "value": "a"}]}, generate=BINDING
     )
 
 

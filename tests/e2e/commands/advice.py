@@ -133,7 +133,8 @@ def test_hand_over_keeps_every_object(site, ns):
         first | {"name": "list", "generate": copies},
     ]
     del policy["spec"]["rules"][1]["generate"]
-    unguarded = generates("unguarded", ns, {"v": "1"})
+    # In `ns`, the `cloneList` could name its object for the excepted trigger, and so would keep it.
+    unguarded = generates("unguarded", ns, {"v": "1"}, namespace="sources")
     exception = thing(
         "PolicyException",
         "legacy",
@@ -148,12 +149,12 @@ def test_hand_over_keeps_every_object(site, ns):
     site.enact(policy, unguarded)
     site.put(account("legacy", ns), account("a", ns))
     made = [config_map(name, ns) for name in ("mixed-a", "second-a", "one", "listed")]
-    assert eventually(lambda: all(uid_of(site, one) for one in made) and data_of(site, "unguarded-a", ns))
+    assert eventually(lambda: all(uid_of(site, one) for one in made) and data_of(site, "unguarded-a", "sources"))
     before = [uid_of(site, one) for one in made]
     hand_over(site, "Kyverno", policy, [exception], account("bad", ns))
     # Its grace period ends after that of the policy that was handed over.
     site.remove(unguarded)
-    becomes("a policy that is simply deleted loses its object", lambda: data_of(site, "unguarded-a", ns), None)
+    becomes("a policy that is simply deleted loses its object", lambda: data_of(site, "unguarded-a", "sources"), None)
     check("no object is lost", [uid_of(site, one) for one in made] == before, before)
     for name in ("legacy", "a"):
         site.patch(account(name, ns), {"metadata": {"labels": {"written": "again"}}})

@@ -248,6 +248,7 @@ def test_fields_that_kyverno_has_applied(site, ns):
 
     def apply(name, manager, data):
         link = labels("p", ns="", trigger=uid_of(site, account(name, ns))) if manager != "team" else {}
+        link |= {"app.kubernetes.io/managed-by": "kyverno"} if link else {}
         o = thing("ConfigMap", f"p-{name}", ns, labels=link, data=data)
         target = f"{site.api.obj_path(o)}?fieldManager={manager}&force=true"
         assert site.api.req("PATCH", target, o, ctype="application/apply-patch+yaml")[0] < 300

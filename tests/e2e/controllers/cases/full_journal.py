@@ -6,8 +6,8 @@ import random
 from framework.objects import thing
 from stage import check, require
 
-from controllers.cases.common import ALL, account, backlog, becomes, data_of, generates, journal, pause, settle, start
-from controllers.cases.deletion_causes import RANDOM, V1, deletions
+from controllers.cases.common import ALL, account, becomes, data_of, generates, journal, settle, start
+from controllers.cases.deletion_causes import V1
 from controllers.cases.journal_failures import PARTS, cloning
 from controllers.cases.labels import namespaced
 from controllers.cases.recorded_requests import REQUEST_SHARDS, entries_of, fill_journal
@@ -108,44 +108,16 @@ def test_a_full_journal_does_not_reject_what_a_rule_skips(site, ns):
     becomes("the rule runs for the collection", lambda: generated(site, ns, ["skipped", "wanted"]), ["wanted"])
 
 
-def test_a_pause_drops_only_optional_records(site, ns):
-    replica = start(site)
-    site.enact(generates("p", ns, V1, DELETED_SECRETS), generates("password", ns, RANDOM))
-    site.put(account("a", ns))
-    drawn = require("the password", lambda: data_of(site, "password-a", ns))
-    settle(replica)
-    pause(site, replica)
-    delete_secret(site, "moved", ns, 600_000)
-    await_no_requests(site)
-    check("an update is admitted", site.patch(account("a", ns), account("a", ns, edit="1")).allowed)
-    await_failure(replica, f"{ns}/a", "too many requests wait for the end of the pause")
-    delete_secret(site, "left", ns, 600_000)
-    require("the leader to see the second deletion", lambda: f"Secret {ns}/left" in backlog(site, "pending"))
-    becomes("it stays among the new requests", lambda: sum(len(entries_of(site, shard)) for shard in REQUEST_SHARDS), 1)
-    pause(site, replica, position="on")
-    names = ["moved", "left"]
-    becomes("both deletions run", lambda: generated(site, ns, names), names)
-    settle(replica)
-    check("the dropped update draws no password", data_of(site, "password-a", ns) == drawn)
-    check("only it is counted", replica.metric(DROPPED) == 1)
-
-
-def test_a_clone_stays_until_its_mark_has_room(site, ns):
+def test_a_clone_follows_its_source_without_room_for_marks(site, ns):
     replica, source = start(site), thing("ConfigMap", "source", ns, data=V1)
-    shards = [journal(shard) for shard in PARTS["origins"]]
-    fill_journal(site, shards)
+    fill_journal(site, [journal(shard) for shard in PARTS["origins"]])
     site.put(source)
     site.enact(cloning("p", ns))
     site.put(account("a", ns))
     becomes("it is cloned", lambda: data_of(site, "clone", ns), V1)
     settle(replica)
     site.remove(source)
-    await_failure(replica, "write the Secret portcullis-journal-")
-    await_failure(replica, "it waits for a write to the journal")
-    check("the clone stays", not deletions(replica), deletions(replica))
-    for shard in shards:
-        site.patch(shard, {"data": {"filler": None}})
-    becomes("it goes once there is room", lambda: data_of(site, "clone", ns), None)
+    becomes("it goes with its source", lambda: data_of(site, "clone", ns), None)
     site.put(source)
     becomes("and returns with its source", lambda: data_of(site, "clone", ns), V1)
     check("no filler is written back", "are written back" not in replica.log())

@@ -50,7 +50,8 @@ def test_kept_kinds(site, ns):
     settle(replica)
     stop(replica)
     site.patch(account("a", ns), account("a", ns, tenant=None))
-    check("the preview deletes only the ConfigMap", planned(site) == {"notes": "delete"}, planned(site))
+    preview = {"notes": "delete"} | {o["metadata"]["name"]: "unclaimed" for o in kept}
+    check("the preview deletes only the ConfigMap", planned(site) == preview, planned(site))
     start(site)
     becomes("so does the leader", lambda: found(site, ns, NOTES), None)
     becomes("the others are listed", lambda: len(backlog(site, "unclaimed")), 3)

@@ -21,7 +21,6 @@ from controllers.cases.common import (
     start,
     stop,
     stored,
-    writes,
 )
 from controllers.cases.holds import V1, V2
 from controllers.cases.recorded_requests import REQUEST_SHARDS, entries_of, fill_journal, user
@@ -92,15 +91,9 @@ def test_a_requester_outlives_a_renaming_with_failed_writes(site, ns):
     worker = start_worker(site, ns)
     generate(site, ns, "a")
     settle(worker)
-    for old, new, fails_at_once in (("first", "second", True), ("second", "third", False)):
-        site.enact(owner_policy(new, ns))
-        settle(worker)
+    for old, new in (("first", "second"), ("second", "third")):
         fail_writes(worker, "origins")
-        if not fails_at_once:
-            worker.proxy.calls.clear()
-            worker.proxy.rejects = lambda *call, is_write=worker.proxy.rejects: (
-                is_write(*call) and writes(worker, "/configmaps/of-a")
-            )
+        site.enact(owner_policy(new, ns))
         site.remove(owner_policy(old, ns))
         assert eventually(lambda: worker.proxy.rejected)
         replace_leader(worker)
@@ -128,7 +121,7 @@ def test_no_room_for_requesters_holds_up_no_request(site, ns):
     becomes("the next leader lists the object", lambda: held(site, ns), ["of-a"])
     check(
         "and logs that once",
-        sum("it is not synchronized" in line and f"{ns}/of-a" in line for line in worker.log().splitlines()) == 1,
+        sum("an object is held" in line and f"{ns}/of-a" in line for line in worker.log().splitlines()) == 1,
         worker.log(),
     )
 

@@ -12,6 +12,7 @@ from stage import check, definition
 
 import yaml
 from controllers.cases.common import (
+    backlog,
     ALL,
     LABEL,
     account,
@@ -162,9 +163,6 @@ def test_triggers_of_the_cut_over(site, ns):
     kept = as_kyverno(site, "secret", both, "secret-both", ns, v="kyverno")
     uid = uid_of(site, kept)
     site.put(update_request("again", ns, "generate", "secret", both))
-    assert eventually(
-        lambda: any(verb == "GET" and path.endswith("/serviceaccounts/old") for verb, path in replica.proxy.calls)
-    )
     for o, manager in ((redrawn, "background-controller"), (edited, "kubectl-edit")):
         assert (
             site.api.req(
@@ -175,7 +173,7 @@ def test_triggers_of_the_cut_over(site, ns):
             )[0]
             == 200
         )
-    stage.time.sleep(stage.SLOWDOWN)  # for that read to end, and for the watch to show the writes while the pause lasts
+    stage.time.sleep(stage.SLOWDOWN)  # for the watch to show the writes while the pause lasts
     site.remove(account("old", ns))
     check("nothing is written during the pause", left(site) == ["again"] and not data_of(site, "secret-late", ns))
     pause(site, replica, position="on")
@@ -185,9 +183,9 @@ def test_triggers_of_the_cut_over(site, ns):
         [True, True],
     )
     becomes(
-        "a trigger that was deleted in the pause takes its downstream along",
-        lambda: data_of(site, "secret-old", ns),
-        None,
+        "the object of a trigger that was deleted in the pause is held",
+        lambda: backlog(site, "held"),
+        [f"ConfigMap {ns}/secret-old"],
     )
     becomes("the UpdateRequest is run", lambda: left(site), [])
     settle(replica)

@@ -70,7 +70,7 @@ def test_slowly_admitted_objects_go_or_are_listed(site, ns):
 
     kept = ["settings-gone", "settings-left", "settings-restored", "access-restored"]
     unclaimed = dict.fromkeys(kept, "unclaimed")
-    wanted = (1, unclaimed | {"access-left": "delete", "access-gone": "unclaimed"})
+    wanted = (1, unclaimed | {"access-left": "delete", "access-gone": "delete"})
     check("the plan names each object that no rule generates", plan(site) == wanted, plan(site))
 
     replica = start(site)

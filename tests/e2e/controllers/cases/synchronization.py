@@ -195,7 +195,8 @@ def test_optional_records_leave_room_for_required_ones(site, ns):
     webhook = site.replica(ALL, "--controllers-role=webhook")
     site.put(account("a", ns))
     site.enact(
-        generates("password", ns, RANDOM), generates("farewell", ns, V1, {"operations": ["DELETE"]}, synchronize=False)
+        generates("password", ns, RANDOM, synchronize=False),
+        generates("farewell", ns, V1, {"operations": ["DELETE"]}, synchronize=False),
     )
 
     def update_is_dropped():
@@ -212,5 +213,5 @@ def test_optional_records_leave_room_for_required_ones(site, ns):
     becomes("and runs", lambda: data_of(site, "farewell-a", ns), V1)
     site.put(account("b", ns))
     becomes("a new trigger runs", lambda: data_of(site, "password-b", ns) is not None, True)
-    drawn = data_of(site, "password-b", ns)
-    update_until(site, account("b", ns), "updates are recorded again", lambda: data_of(site, "password-b", ns) != drawn)
+    site.remove(thing("ConfigMap", "password-b", ns))
+    update_until(site, account("b", ns), "updates are recorded again", lambda: data_of(site, "password-b", ns))
