@@ -59,7 +59,11 @@ class Expiry(Scenario):
 
     def test_check_warns_of_a_label_that_never_runs_out(self):
         for policy in (CHECKS[0], CHECKS[3]):
-            for ttl in ("2020-13-01", "2020-1-1", "soon", "2020-01-01T000000", ""):
+            for ttl in ("2020-13-01", "2020-1-1", "2020-01-01T000000"):
+                with self.subTest(policy=policy, ttl=ttl):
+                    self.assertEqual(self.results(policy, exception(policy, ttl)), {"fail"})
+                    self.cli("check p.yaml", 0, "e counts as expired", "cleanup.kyverno.io/ttl", "write 1d12h")
+            for ttl in ("soon", ""):
                 with self.subTest(policy=policy, ttl=ttl):
                     self.assertEqual(self.results(policy, exception(policy, ttl)), {"skip"})
                     self.cli("check p.yaml", 0, "e never expires", "cleanup.kyverno.io/ttl", "write 1d12h")

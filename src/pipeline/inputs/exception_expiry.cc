@@ -12,10 +12,11 @@ namespace {
 
 doc::Path PathOfTtlLabel() { return {"metadata", "labels", std::string(model::kTtlLabel)}; }
 
-base::Error UnreadableLabelWarning(const input::Document& exception) {
+base::Error UnreadableLabelWarning(const input::Document& exception, bool is_expired) {
   base::Error warning(base::ErrorCode::kInvalid,
                       "PolicyException " + std::string(exception.name()) +
-                          " never expires, because its TTL label is neither a duration nor a date",
+                          (is_expired ? " counts as expired" : " never expires") +
+                          ", because its TTL label is neither a duration nor a date",
                       doc::RenderPath(PathOfTtlLabel()));
   warning.span = exception.Locate(PathOfTtlLabel());
   warning.hint = policy::kyverno::kTtlHint;
@@ -34,7 +35,8 @@ std::optional<base::Error> ExpiryWarning(const input::Document& exception, std::
   std::string time(decoded.expires_at);
   std::optional<go::Instant> expiry = decoded.expiry;
   const auto ttl = policy::kyverno::ReadTimeToLive(exception.root, now_seconds);
-  if (time.empty() && ttl && !ttl->error.empty()) return UnreadableLabelWarning(exception);
+  if (ttl && !ttl->error.empty() && (time.empty() || ttl->is_meant_to_end))
+    return UnreadableLabelWarning(exception, ttl->is_meant_to_end);
   const std::optional<std::int64_t> end = policy::kyverno::KnownEndOfLife(exception.root);
   if (time.empty() && end && *end <= now_seconds + kWarningPeriodSeconds) {
     path = PathOfTtlLabel();

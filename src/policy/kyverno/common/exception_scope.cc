@@ -91,6 +91,8 @@ void LoadLifetime(const doc::Value& exception, const model::Exception& decoded,
     out.created = time->seconds;
   if (decoded.expiry) out.expiry = decoded.expiry->seconds;
   const std::optional<TimeToLive> ttl = ReadTimeToLive(exception, 0);
+  out.has_unreadable_ttl = ttl && ttl->is_meant_to_end;
+  if (out.has_unreadable_ttl) out.expiry = 0;
   if (out.expiry || !ttl || !ttl->error.empty()) return;
   out.expiry = ttl->end;
   out.expiry_counts_from_now = !KnownEndOfLife(exception);
@@ -179,6 +181,8 @@ SelfService SelfService::Load(const doc::Value& policy, std::vector<LoadReport::
 
 std::string_view SelfService::WhyNot(const ExceptionScope& scope, std::int64_t now_ns,
                                      base::Arena& arena) const {
+  if (scope.has_unreadable_ttl)
+    return arena.Join({"it counts as expired, because its TTL label cannot be read; ", kTtlHint});
   const bool is_limited = longest && !scope.tenant.empty();
   const std::int64_t now = now_ns / go::kUnixSecond;
   if (scope.expiry) {

@@ -48,6 +48,8 @@ struct ExceptionScope {
   std::optional<std::int64_t> created;
   std::optional<std::int64_t> expiry;
   bool expiry_counts_from_now = false;
+  // True if `expiry` lies in the past because the TTL label cannot be read.
+  bool has_unreadable_ttl = false;
 
   // Returns true for a container or self-service exception. These affect only validation, so they
   // never stop a policy that writes objects.

@@ -13,74 +13,58 @@ namespace portcullis::policy::kyverno {
 namespace {
 
 constexpr std::int64_t kNanosecondsPerSecond = 1'000'000'000;
+constexpr std::string_view kTtlDigits = "0123456789";
 
-// Units as people write them; what begins with the last name of a unit is that unit, too:
-// "minutes".
+// A unit of time, with its symbol and its words. A word may also have a plural, as in "minutes".
 struct TtlUnit {
-  std::array<std::string_view, 3> names;
+  std::string_view symbol;
+  std::array<std::string_view, 2> words;
   std::int64_t nanoseconds;
 };
 constexpr std::int64_t kHour = 3600 * kNanosecondsPerSecond;
 constexpr TtlUnit kTtlUnits[] = {
-    {{"ns", "nano"}, 1},
-    {{"us", "micro"}, 1000},
-    {{"ms", "milli"}, 1'000'000},
-    {{"s", "sec"}, kNanosecondsPerSecond},
-    {{"m", "min"}, 60 * kNanosecondsPerSecond},
-    {{"h", "hr", "hour"}, kHour},
-    {{"d", "day"}, 24 * kHour},
-    {{"w", "wk", "week"}, 168 * kHour},
+    {"ns", {"nano", "nanosecond"}, 1},
+    {"us", {"micro", "microsecond"}, 1000},
+    {"ms", {"milli", "millisecond"}, 1'000'000},
+    {"s", {"sec", "second"}, kNanosecondsPerSecond},
+    {"m", {"min", "minute"}, 60 * kNanosecondsPerSecond},
+    {"h", {"hr", "hour"}, kHour},
+    {"d", {"day"}, 24 * kHour},
+    {"w", {"wk", "week"}, 168 * kHour},
 };
 
-const TtlUnit* FindTtlUnit(std::string_view name) {
+// Returns null for an unknown unit. `M` is unknown, because it may mean months.
+const TtlUnit* FindTtlUnit(std::string_view written) {
+  if (written == "M") return nullptr;
+  const std::string name = go::ToLower(written);
+  const std::string_view singular =
+      std::string_view(name).substr(0, name.size() - (name.ends_with('s') ? 1 : 0));
   for (const TtlUnit& unit : kTtlUnits) {
-    std::string_view last;
-    for (const std::string_view known : unit.names) {
-      if (known.empty()) continue;
-      if (name == known) return &unit;
-      last = known;
-    }
-    if (name.starts_with(last)) return &unit;
+    if (name == unit.symbol || (!singular.empty() && std::ranges::count(unit.words, singular) != 0))
+      return &unit;
   }
   return nullptr;
 }
 
-// Numbers with units, "1d12h". What is between them does not matter, if one of them has a unit.
+// Reads one of Go's durations, or whole numbers with units and nothing else, as in "1d12h".
 bool ParseTtlDuration(std::string_view text, std::int64_t& nanoseconds) {
   if (go::ParseGoDuration(text, nanoseconds)) return true;
-  bool found = false;
+  const auto take = [&text](std::size_t size) {
+    const std::string_view part = text.substr(0, size);
+    text.remove_prefix(part.size());
+    return part;
+  };
   nanoseconds = 0;
-  std::size_t at = 0;
-  while (at < text.size()) {
+  do {
+    const std::string_view digits = take(text.find_first_not_of(kTtlDigits));
+    const TtlUnit* unit = FindTtlUnit(take(text.find_first_of(kTtlDigits)));
     std::int64_t number = 0;
-    const std::size_t start = at;
-    for (; at < text.size() && base::IsDigit(text[at]); ++at) {
-      if (__builtin_mul_overflow(number, 10, &number) ||
-          __builtin_add_overflow(number, text[at] - '0', &number)) {
-        return false;
-      }
-    }
-    if (at == start) {
-      ++at;
-      continue;
-    }
-    std::string name;
-    for (; at < text.size(); ++at) {
-      const char c =
-          text[at] >= 'A' && text[at] <= 'Z' ? static_cast<char>(text[at] + 32) : text[at];
-      if (c < 'a' || c > 'z') break;
-      name += c;
-    }
-    const TtlUnit* unit = name.empty() ? nullptr : FindTtlUnit(name);
-    if (unit == nullptr) continue;
-    found = true;
+    if (unit == nullptr || go::ParseInt(digits, number) != go::NumberStatus::kOk) return false;
     if (__builtin_mul_overflow(number, unit->nanoseconds, &number) ||
-        __builtin_add_overflow(nanoseconds, number, &nanoseconds)) {
+        __builtin_add_overflow(nanoseconds, number, &nanoseconds))
       nanoseconds = std::numeric_limits<std::int64_t>::max();
-      return true;
-    }
-  }
-  return found;
+  } while (!text.empty());
+  return true;
 }
 
 // A moment in a fixed form, in which a letter of `layout` stands for a digit: "YYYY-MM-DD". On
@@ -149,8 +133,11 @@ std::optional<TimeToLive> ReadTimeToLive(const doc::Value& object, std::int64_t 
       ParseTtlMoment(text, "YYYY-MM-DD", out.end, error)) {
     return out;
   }
-  out.error = std::string(kTtlLabel) +
-              " label value cannot be parsed as any recognizable format (" + error + ")";
+  out.error.append(kTtlLabel)
+      .append(" label value cannot be parsed as any recognizable format (")
+      .append(error)
+      .append(")");
+  out.is_meant_to_end = text.find_first_of(kTtlDigits) != std::string_view::npos;
   return out;
 }
 

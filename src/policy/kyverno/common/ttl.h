@@ -29,6 +29,9 @@ inline constexpr std::string_view kTtlHint = "write 1d12h, 2026-12-24 or 2026-12
 struct TimeToLive {
   std::int64_t end = 0;  // seconds since 1970
   std::string error;     // the warning of Kyverno's webhook: the value means nothing
+  // True if the value means nothing but has a digit, unlike "never". An exception with such a label
+  // counts as expired.
+  bool is_meant_to_end = false;
 };
 
 // Nothing without the label. `now`, in seconds, is when an object was created that does not say.
