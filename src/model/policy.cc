@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/shorten.h"
+#include "doc/accessors.h"
 #include "model/field_names.h"
 
 namespace portcullis::model {
@@ -238,6 +239,16 @@ Policy DecodePolicy(const Value& spec) {
   Policy out{DecodeSettings(spec), {}};
   for (const Value& rule : doc::Items(spec, "rules")) out.rules.push_back(DecodeRule(rule));
   return out;
+}
+
+std::string_view EmptiedListOf(const Value& filter) {
+  const Value resources = doc::MapAt(filter, "resources");
+  for (const std::string_view name : {"namespaces", "names"}) {
+    if (resources.Find(name) != nullptr &&
+        std::ranges::none_of(doc::Items(resources, name), &Value::is_string))
+      return name;
+  }
+  return {};
 }
 
 Value CloneListOf(const Value& generation) {

@@ -162,6 +162,10 @@ Policy DecodePolicy(const doc::Value& spec);
 Settings DecodeSettings(const doc::Value& spec);
 Rule DecodeRule(const doc::Value& rule);
 
+// Returns "namespaces" or "names" if a filter of `match` has that list without any name in it, and
+// otherwise "". In a cleanup policy, such a filter matches nothing.
+std::string_view EmptiedListOf(const doc::Value& filter);
+
 // Returns the `cloneList` of a `generate` block whose variables have been substituted, or an empty
 // map if it has none.
 doc::Value CloneListOf(const doc::Value& generation);

@@ -53,9 +53,9 @@ void ConvertCleanup(const Source& source, Job& job, Drafts& out) {
   BlockReading reading;
   reading.object = Name("object");
   reading.has_request = reading.has_requester = false;
-  reading.has_own_labels = true;
+  reading.has_own_labels = reading.emptied_lists_match_nothing = true;
   const Expr matches = InBlock(selected, rule.selection, reading, job);
-  reading.has_own_labels = false;
+  reading.has_own_labels = reading.emptied_lists_match_nothing = false;
   reading.selects_namespaces = true;
   const Expr is_excluded = InBlock(MapAt(source.spec, "exclude"), rule.selection, reading, job);
 

@@ -9,6 +9,7 @@
 #include "doc/accessors.h"
 #include "doc/literals.h"
 #include "json/json.h"
+#include "model/policy.h"
 #include "policy/kyverno/classic/match.h"
 
 namespace portcullis::convert {
@@ -83,6 +84,8 @@ class FilterTranslator {
     if (HasVariables(filter))
       job_.Decline("variables in match and exclude are not converted",
                    "test the variable in a precondition");
+    if (reading_.emptied_lists_match_nothing && !model::EmptiedListOf(filter).empty())
+      return Bool(false);
     Exprs tests;
     if (const auto kinds = doc::StringsAt(resources, "kinds"); !kinds.empty())
       tests.push_back(Kinds(kinds));

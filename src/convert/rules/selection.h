@@ -81,6 +81,8 @@ struct BlockReading {
   bool selects_namespaces = false;
   // True if the namespaceSelector is already in matchConstraints.
   bool skips_namespace_selector = false;
+  // True for the `match` of a cleanup policy (see model::EmptiedListOf).
+  bool emptied_lists_match_nothing = false;
 };
 
 // Returns CEL that is true if a request for `selection` matches the block. A block without filters

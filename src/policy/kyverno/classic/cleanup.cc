@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <string>
 
+#include "doc/accessors.h"
 #include "go/time.h"
+#include "model/policy.h"
 #include "policy/common/report_annotations.h"
 #include "policy/kyverno/classic/context.h"
 #include "policy/kyverno/classic/existing.h"
@@ -101,6 +103,30 @@ void ResolveCleanupKinds(CleanupPolicy& policy, const schema::TypeTable* types,
   }
 }
 
+std::vector<LoadReport::Note> DisableEmptiedFilters(const Value& document, CleanupPolicy& policy) {
+  const Value match = doc::MapAt(document, {"spec", "match"});
+  const bool is_flat = policy.match.form() == Block::Form::kFlat;
+  const std::string_view list = policy.match.form() == Block::Form::kAny ? "any" : "all";
+  const std::span<const Value> written = is_flat ? std::span(&match, 1) : doc::Items(match, list);
+  std::vector<LoadReport::Note> out;
+  for (std::size_t i = 0; i < policy.match.filters().size(); ++i) {
+    const std::string_view name = model::EmptiedListOf(written[i]);
+    if (name.empty()) continue;
+    policy.match.mutable_filters()[i].kinds = {KindPattern()};
+    LoadReport::Note& note = out.emplace_back();
+    note.is_sure = doc::FieldAt(written[i], {"resources", name}).is_null();
+    const std::string filter = is_flat ? "spec.match" : Index(Child("spec.match", list), i);
+    note.error = base::Error(
+        base::ErrorCode::kInvalid,
+        note.is_sure ? "the key has no value, so an API server would drop it, and the policy would "
+                       "delete without that limit"
+                     : "the list is empty, so this filter matches nothing",
+        Child(Child(filter, "resources"), name));
+    note.error.hint = "list the " + std::string(name) + ", or remove the key if you mean all";
+  }
+  return out;
+}
+
 namespace {
 
 // One policy on one object.
@@ -121,9 +147,14 @@ class CleanupRun {
     context_.Set("request", Value::EmptyMap());
     context_.SetTarget(request_.request.object);
     context_.Register(policy_.entries);
+    const std::size_t refused_before = context_.refused_reads();
     const ConditionsAnswer holds = policy_.conditions.Evaluate(context_, request_.arena);
     if (!holds.error.empty()) {
-      message = request_.arena.Join({"failed to evaluate conditions: ", holds.error});
+      message = request_.arena.Join({"failed to evaluate conditions: ", holds.error,
+                                     context_.refused_reads() == refused_before
+                                         ? ""
+                                         : "; repair that lookup, because in a cleanup policy a "
+                                           "default replaces only a 404"});
       return Outcome::kError;
     }
     if (!holds.holds) return Outcome::kFail;

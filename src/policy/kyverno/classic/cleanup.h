@@ -59,6 +59,11 @@ std::unique_ptr<CleanupPolicy> LoadCleanup(const doc::Value& document, base::Are
 void ResolveCleanupKinds(CleanupPolicy& policy, const schema::TypeTable* types,
                          std::vector<std::string>& warnings);
 
+// Makes each filter of `match` that has an empty list of namespaces or names match nothing.
+// Returns a note for each. It is sure if the key has no value, which an API server would drop.
+std::vector<LoadReport::Note> DisableEmptiedFilters(const doc::Value& document,
+                                                    CleanupPolicy& policy);
+
 class CleanupSet final : public FamilySet {
  public:
   explicit CleanupSet(std::vector<std::unique_ptr<CleanupPolicy>> policies)

@@ -124,6 +124,8 @@ class ClassicLoader final : public FamilyLoader {
       ValidateCleanup(object, surroundings, errors);
       const std::shared_ptr<CleanupPolicy> policy = LoadCleanup(object, arena, errors);
       ResolveCleanupKinds(*policy, document.types, report.warnings);
+      for (LoadReport::Note& note : DisableEmptiedFilters(object, *policy))
+        Tell(std::move(note), mode, report);
       out->cleanup = policy;
       report.looks_up_objects = out->cleanup->looks_up_objects;
     } else if (entry) {
@@ -150,13 +152,8 @@ class ClassicLoader final : public FamilyLoader {
         AddAuthorNotes(document, scratch, report.notes);
         report.user_path = UserVariablePath(document.value, scratch);
       }
-      for (base::Error& ignored : FindIgnoredFields(object)) {
-        if (mode == LoadMode::kStrict) {
-          report.notes.push_back({std::move(ignored)});
-        } else {
-          report.warnings.push_back(ignored.path + ": " + ignored.message);
-        }
-      }
+      for (base::Error& ignored : FindIgnoredFields(object))
+        Tell({std::move(ignored)}, mode, report);
       Take(*out, document.span);
       return out;
     }
@@ -215,6 +212,15 @@ class ClassicLoader final : public FamilyLoader {
   }
 
  private:
+  // Reports a note about a file, or the same as a warning to whoever writes to a cluster.
+  static void Tell(LoadReport::Note note, LoadMode mode, LoadReport& report) {
+    if (mode == LoadMode::kStrict) {
+      report.notes.push_back(std::move(note));
+    } else {
+      report.warnings.push_back(note.error.path + ": " + note.error.message);
+    }
+  }
+
   std::shared_ptr<const LoadedDocument> AddInvalidException(const SourceDocument& document,
                                                             base::Arena& arena,
                                                             const LoadReport& report) {
