@@ -110,7 +110,9 @@ Lookup ClusterContext::ApiPath(std::string_view url_path, base::Arena& arena) co
     if (Lookup cached = DocumentKyvernoContext::ApiPath(url_path, arena); cached.found())
       return cached;
   }
-  return MustExist(session_.Get(*target));
+  Lookup answer = session_.Get(*target);
+  if (answer.state == Lookup::State::kNotFound) answer.error = kNoSuchPath;
+  return answer;
 }
 
 Lookup ClusterContext::GlobalReference(std::string_view name, std::string_view projection,

@@ -21,6 +21,13 @@ doc::Value MapOfPairs(const doc::Value& object, std::string_view list, base::Are
   return out.Build(arena);
 }
 
+// Turns a 404 into a failure. For a GlobalContextEntry, NotFound means that the entry is missing.
+provider::Lookup AsDataOfEntry(provider::Lookup answer) {
+  if (answer.state == provider::Lookup::State::kNotFound)
+    answer.state = provider::Lookup::State::kError;
+  return answer;
+}
+
 }  // namespace
 
 provider::Lookup ClusterContext::EntryResponse(const std::string& call, base::Arena& arena) const {
@@ -32,7 +39,7 @@ provider::Lookup ClusterContext::EntryResponse(const std::string& call, base::Ar
   if (world::ApiName name; parsed.StringAt("method", "GET") == "GET" &&
                            world::ReadApiPath(path.substr(0, query), &name) &&
                            Cached(name.resource, name.ns) != nullptr) {
-    if (query == std::string_view::npos) return ApiPath(path, arena);
+    if (query == std::string_view::npos) return AsDataOfEntry(ApiPath(path, arena));
     if (provider::Lookup cached = DocumentKyvernoContext::ApiPath(path, arena); cached.found())
       return cached;
   }
@@ -51,7 +58,7 @@ provider::Lookup ClusterContext::CallEntry(const doc::Value& call, base::Arena& 
     http.ca_bundle = service->StringAt("caBundle");
     http.headers = MapOfPairs(*service, "headers", arena);
   } else if (http.method == "GET") {
-    return ApiPath(http.url, arena);
+    return AsDataOfEntry(ApiPath(http.url, arena));
   }
   if (http.method == "POST") http.body = MapOfPairs(call, "data", arena);
   provider::Lookup answer =

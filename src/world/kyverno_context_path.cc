@@ -74,7 +74,13 @@ bool ReadApiPath(std::string_view path, ApiName* out) {
 Lookup DocumentKyvernoContext::ApiPath(std::string_view url_path, base::Arena& arena) const {
   auto mock = data_->mocks_.find(std::string("GET:").append(url_path));
   if (mock == data_->mocks_.end()) mock = data_->mocks_.find(url_path);
-  if (mock != data_->mocks_.end()) return Lookup::Found(mock->second.body);
+  if (mock != data_->mocks_.end()) {
+    const auto status = mock->second.status;
+    if (status / 100 == 2) return Lookup::Found(mock->second.body);
+    Lookup answer = status == 404 ? Lookup::NotFound() : Lookup::Failed({});
+    answer.error.append("HTTP ").append(std::to_string(status));
+    return answer;
+  }
   const std::size_t question = url_path.find('?');
   ApiName name;
   if (!ReadApiPath(url_path.substr(0, question), &name)) {
@@ -93,7 +99,8 @@ Lookup DocumentKyvernoContext::ApiPath(std::string_view url_path, base::Arena& a
   Lookup answer = GetResource(name.resource, name.ns, name.name, arena);
   if (answer.state != Lookup::State::kNotFound) return answer;
   // All that a client learns who asks for a path and not for an object.
-  return Lookup::Failed("the server could not find the requested resource");
+  answer.error = "the server could not find the requested resource";
+  return answer;
 }
 
 }  // namespace portcullis::world

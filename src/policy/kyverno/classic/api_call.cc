@@ -104,7 +104,10 @@ ApiCall::Response ApiCall::Send(Context& context, const RuleName& rule) const {
   if (!Render(path_, context, path, out.error) || !Render(service_, context, service, out.error)) {
     return out;
   }
-  const auto fail = [&](std::string_view error) { return Response{{}, error, false}; };
+  const auto fail = [&](std::string_view error) {
+    context.NoteLookup(Lookup::Failed({}));
+    return Response{{}, error, false};
+  };
   const std::string_view url = path.is_string() ? path.as_string() : std::string_view();
   if (const std::string_view ns = rule.policy_namespace; !ns.empty()) {
     const std::string_view of_path = NamespaceOfPath(url);
@@ -140,9 +143,7 @@ ApiCall::Response ApiCall::Get(std::string_view path, Context& context) const {
                                      ? std::string_view(found.error)
                                  : found.state == Lookup::State::kNotFound ? "not found"
                                                                            : kNoAnswer;
-  return {{},
-          arena.Join({"failed to GET resource with raw url: ", path, ": ", cause}),
-          !found.is_refused};
+  return {{}, arena.Join({"failed to GET resource with raw url: ", path, ": ", cause}), true};
 }
 
 ApiCall::Response ApiCall::Call(std::string_view url, const Value& service,
@@ -170,12 +171,13 @@ ApiCall::Response ApiCall::Call(std::string_view url, const Value& service,
     return {{},
             arena.Join({"failed to execute HTTP request for APICall ", entry_, ": ",
                         answer.error.empty() ? kNoAnswer : std::string_view(answer.error)}),
-            !answer.is_refused};
+            true};
   }
   const Value* status = answer.object.Find("statusCode");
   const Value* body = answer.object.Find("body");
   const Value& content = body == nullptr ? answer.object : *body;
   if (status != nullptr && status->is_int() && status->as_int() / 100 != 2) {
+    context.NoteLookup(status->as_int() == 404 ? Lookup::NotFound() : Lookup::Failed({}));
     return {{},
             arena.Join({"HTTP ", variables::ShownText(*status, arena), ": ",
                         variables::ShownText(content, arena)}),

@@ -28,7 +28,7 @@ class ApiCall {
   struct Response {
     doc::Value value;
     std::string_view error;
-    bool was_sent = false;  // the error, if any, is one of the other side
+    bool was_sent = false;  // the error, if any, is not one of the policy
   };
   Response Send(Context& context, const RuleName& rule) const;
 

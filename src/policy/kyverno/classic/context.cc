@@ -68,6 +68,11 @@ Value ListOf(std::span<const std::string_view> texts, base::Arena& arena) {
   return Value::List({items, texts.size()});
 }
 
+bool DeletesObjects(const RuleName& rule) {
+  return rule.info != nullptr && rule.info->type != nullptr &&
+         rule.info->type->verb == Verb::kDelete;
+}
+
 // "element" and 2 are "element2".
 std::string_view Numbered(std::string_view name, std::uint32_t number, base::Arena& arena) {
   char digits[12];
@@ -201,6 +206,13 @@ std::string_view Context::LoadEarlier(std::size_t number) {
   return {};
 }
 
+void Context::NoteLookup(const provider::Lookup& answer) {
+  ++failed_reads_;
+  if (answer.is_refused ||
+      (answer.state == provider::Lookup::State::kError && DeletesObjects(rule_)))
+    ++refused_reads_;
+}
+
 bool Context::HasFailedEntry() const {
   return std::ranges::count(members_, Member::State::kFailed, &Member::state) != 0;
 }
@@ -212,6 +224,7 @@ Answer Context::Load(std::size_t number) {
     asked.error = "lookups are forbidden here";
   }
   if (members_[number].state == Member::State::kWaiting) {
+    const std::size_t failed_before = failed_reads_;
     const std::size_t refused_before = refused_reads_;
     // Entries of one name are loaded in their order, and what ails one ails those behind it.
     const std::string_view earlier = LoadEarlier(number);
@@ -246,9 +259,12 @@ Answer Context::Load(std::size_t number) {
     member.error = answer.error;
     member.is_refused =
         std::exchange(refused_reads_, refused_before) != refused_before && !answer.ok();
+    member.has_failed_lookup =
+        std::exchange(failed_reads_, failed_before) != failed_before && !answer.ok();
     if (answer.ok()) CheckSize(member);
   }
   const Member& member = members_[number];
+  if (member.has_failed_lookup) ++failed_reads_;
   if (member.is_refused) ++refused_reads_;
   if (member.state == Member::State::kFailed) return {Answer::State::kError, {}, member.error};
   return FoundMember(member.value);
@@ -261,6 +277,8 @@ void Context::CheckSize(Member& member) {
   size_ += doc::Weight(member.value, limit + 1);
   if (size_ <= limit) return;
   member.state = Member::State::kFailed;
+  member.has_failed_lookup = !member.entry->is_computed();
+  member.is_refused = member.has_failed_lookup && DeletesObjects(rule_);
   member.error =
       arena().Join({"context size limit exceeded: ",
                     variables::ShownText(Value::Int(static_cast<std::int64_t>(size_)), arena()),

@@ -90,9 +90,12 @@ class Context final : public variables::Scope {
   bool HasFailedEntry() const;
   // A call of the API that is being made has no answer, not even that something does not exist.
   void NobodyKnows() { is_unknown_ = true; }
-  // Takes the answer to a lookup of the entry that is being loaded.
-  void NoteLookup(const provider::Lookup& answer) { refused_reads_ += answer.is_refused ? 1 : 0; }
-  // Counts the reads of entries that have no value because our own settings forbid a lookup.
+  // Takes the answer to a lookup that has failed for the entry that is being loaded.
+  void NoteLookup(const provider::Lookup& answer);
+  // Counts the reads of entries that have no value because a lookup has failed.
+  std::size_t failed_reads() const { return failed_reads_; }
+  // Counts those of failed_reads that no `default` may hide. Either our own settings forbid the
+  // lookup, or the policy deletes objects and the failure does not say that something is absent.
   std::size_t refused_reads() const { return refused_reads_; }
   // The operation is that of the request, whatever values say.
   void KeepOperation() { keeps_operation_ = true; }
@@ -131,7 +134,8 @@ class Context final : public variables::Scope {
     State state = State::kReady;
     bool authored = false;  // see Scope::IsAuthored
     bool holds_templates = false;
-    bool is_refused = false;  // see refused_reads
+    bool has_failed_lookup = false;  // see failed_reads
+    bool is_refused = false;         // see refused_reads
     doc::Value value;
     std::string_view error;
   };
@@ -168,6 +172,7 @@ class Context final : public variables::Scope {
   std::size_t visible_ = 0;
   std::size_t size_ = 0;  // of all entries that were loaded
   std::size_t unauthored_reads_ = 0;
+  std::size_t failed_reads_ = 0;
   std::size_t refused_reads_ = 0;
   std::size_t cached_ = 0;  // lookups, `images`, the requester, and moves of `members_`
   RuleName rule_;

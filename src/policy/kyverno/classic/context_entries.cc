@@ -183,6 +183,7 @@ class ConfigMapEntry final : public ContextEntry {
     }
     if (ns.empty()) ns = rule.policy_namespace.empty() ? "default" : rule.policy_namespace;
     if (!rule.policy_namespace.empty() && ns != rule.policy_namespace) {
+      context.NoteLookup(Lookup::Failed({}));
       return fail(
           arena.Join({"context entry ", name(), ": configMap namespace \"", ns,
                       "\" is different from policy namespace \"", rule.policy_namespace, "\""}));
@@ -227,8 +228,10 @@ class ApiCallEntry final : public ContextEntry {
 
   Answer Load(Context& context, const RuleName& rule) const override {
     base::Arena& arena = context.arena();
+    const std::size_t refused_before = context.refused_reads();
     const ApiCall::Response response = call_.Send(context, rule);
-    if (response.was_sent && !response.error.empty() && !default_.is_null()) {
+    if (response.was_sent && !response.error.empty() && !default_.is_null() &&
+        context.refused_reads() == refused_before) {
       SilenceObserver* observer = context.request().silences;
       if (observer != nullptr && rule.info != nullptr) {
         observer->NoteDefault(*rule.info,
@@ -356,6 +359,7 @@ class GlobalReferenceEntry final : public ContextEntry {
   Answer Load(Context& context, const RuleName& rule) const override {
     // An entry may hold objects of every namespace.
     if (!rule.policy_namespace.empty()) {
+      context.NoteLookup(Lookup::Failed({}));
       return FailedEntry("globalReference is not allowed in namespaced policies");
     }
     base::Arena& arena = context.arena();
@@ -375,7 +379,8 @@ class GlobalReferenceEntry final : public ContextEntry {
     const Lookup found =
         world == nullptr ? Lookup::Unknown() : world->GlobalReference(global, projection, arena);
     if (!found.found()) {
-      context.NoteLookup(found);
+      // A GlobalContextEntry that is missing says nothing about the data that it would hold.
+      context.NoteLookup(found.is_refused ? found : Lookup::Failed({}));
       const std::string_view missing = arena.Join({"failed to fetch entry key=", global});
       return FailedEntry(arena.Join({"failed to marshal APICall data for context entry ", name(),
                                      ": ", ProblemOf(found, missing, arena)}));

@@ -59,6 +59,7 @@ Loop Loop::Compile(const Value& loop, const std::string& path, CompileContext& c
 LoopEnd Loop::Run(RuleRun& run, LoopResult* result,
                   absl::FunctionRef<bool(const Element&)> visit) const {
   if (!list_error_.empty()) return {list_error_, false, false};
+  const std::size_t failed_before_list = run.context.failed_reads();
   const jmespath::Answer answer = list_.Evaluate(run.context, run.context.host(), run.arena());
   const auto explain = [&](std::string_view what, std::string_view detail) {
     SilenceObserver* silences = run.request.silences;
@@ -71,8 +72,9 @@ LoopEnd Loop::Run(RuleRun& run, LoopResult* result,
   }
   if (answer.ok() && answer.value.is_list() && answer.value.size() == 0) explain(" is empty", {});
   if (!answer.ok()) {
-    return {run.Join({"JMESPath query failed: ", answer.error}),
-            answer.state == jmespath::Answer::State::kNotFound};
+    return {.error = run.Join({"JMESPath query failed: ", answer.error}),
+            .missing = answer.state == jmespath::Answer::State::kNotFound,
+            .has_failed_lookup = run.context.failed_reads() != failed_before_list};
   }
   // What is no list is one element.
   const std::span<const Value> elements =
@@ -105,9 +107,12 @@ LoopEnd Loop::Run(RuleRun& run, LoopResult* result,
     };
     Element element{elements[index], index, {}};
     if (has_preconditions_ && !holds_for_whole()) {
+      const std::size_t failed_before = run.context.failed_reads();
       const ConditionsAnswer holds = preconditions_.Evaluate(run.context, run.arena());
       if (holds.error.empty() && !holds.holds) continue;
       element.error = holds.error;
+      element.has_failed_lookup =
+          !holds.error.empty() && run.context.failed_reads() != failed_before;
     }
     if (!visit(element)) break;
     was_visited = true;

@@ -27,6 +27,7 @@ struct Element {
   // Why its preconditions cannot be evaluated: "failed to evaluate preconditions: ...". Then
   // nothing is known of whether the loop is about it.
   std::string_view error;
+  bool has_failed_lookup = false;  // That is the cause of `error`.
 };
 
 // How a loop ended.
@@ -36,6 +37,7 @@ struct LoopEnd {
   bool missing = false;
   // The request ran out of what it may take: nothing that was found so far counts.
   bool exhausted = false;
+  bool has_failed_lookup = false;  // That is the cause of `error`.
 };
 
 class Loop {
