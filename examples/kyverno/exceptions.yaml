@@ -14,4 +14,4 @@ spec:
   validations:
     - expression: object.spec.containers.all(c, !c.image.endsWith(':latest'))
       message: only an image with a version may use the backup disk
-      reason: Forbidden  # after the default, Invalid, a forced apply deletes the object
+      reason: Forbidden

@@ -71,6 +71,11 @@ std::vector<std::string> BrokenTerms(const doc::Value& exception, policy::Except
 std::vector<std::string> ExceptionWarnings(const input::Document& exception,
                                            const world::ExceptionSettings& settings,
                                            const Generation& generation) {
+  if (settings.StopsDeletions(exception.root)) {
+    return {
+        "this PolicyException stops the DeletingPolicy that it names, for every object: its "
+        "namespace is not in --exception-namespace (chart value exceptionNamespaces)"};
+  }
   if (settings.WhyIgnored(exception)) {
     return {
         "this PolicyException is ignored: its namespace is not in --exception-namespace (chart "

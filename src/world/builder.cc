@@ -363,9 +363,20 @@ void Builder::CompilePolicies() {
   }
 }
 
+void Builder::AddIgnoredException(const Value& exception) {
+  base::Arena arena;
+  const Value names = NamesOfException(exception, arena);
+  if (names.is_null() || !options_.exceptions.ReadsNone()) return;
+  policies_.Add({.value = names, .span = {}, .exception_use = {.is_untrusted = true}},
+                options_.mode);
+  state_->hash.Add(*policies_.last_added());
+}
+
 void Builder::CompilePolicy(const Document& document) {
-  if (auto ignored = options_.exceptions.WhyIgnored(document))
+  if (auto ignored = options_.exceptions.WhyIgnored(document)) {
+    AddIgnoredException(document.root);
     return ReportAt(document, Severity::kWarning, *std::move(ignored));
+  }
   const base::SourceSpan span = document.Locate({});
   PolicySource& source = sources_.Add(document, span);
   if (const auto unknown = input::CheckType(document, state_->types)) {

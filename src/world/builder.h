@@ -153,6 +153,9 @@ class Builder {
   const CrdDefinitions& crds() const { return crds_; }
   // Which exceptions count. It may be changed until Build().
   ExceptionSettings& exceptions() { return options_.exceptions; }
+  // Takes an exception that is not loaded because of its namespace. While no exception is loaded at
+  // all, it stops the DeletingPolicies that it names. Call it before Build().
+  void AddIgnoredException(const doc::Value& exception);
   // The policies, bindings and exceptions; complete after Build().
   PolicySources& policies() { return sources_; }
   // What the compiled policies read; complete after Build().

@@ -4,9 +4,12 @@
 #include <charconv>
 
 #include "base/text.h"
+#include "doc/edit.h"
+#include "doc/literals.h"
 #include "doc/path.h"
 #include "go/text.h"
 #include "guide/error_help.h"
+#include "model/exception.h"
 #include "policy/common/kinds.h"
 #include "schema/schema.h"
 #include "world/lookups.h"
@@ -29,11 +32,29 @@ bool ExceptionSettings::Trusts(std::string_view ns) const {
   });
 }
 
+bool ExceptionSettings::ReadsNone() const {
+  if (is_default()) return !trusts_by_default;
+  return !self_service && std::ranges::all_of(namespaces, &std::string::empty);
+}
+
+bool ExceptionSettings::StopsDeletions(const doc::Value& exception) const {
+  const auto deletes = [](const model::PolicyReference& reference) {
+    const policy::PolicyKind* kind = policy::FindPolicyKind(reference.kind);
+    return kind != nullptr && kind->family == policy::Family::kKyvernoCel &&
+           kind->verb == policy::Verb::kDelete;
+  };
+  if (!ReadsNone()) return false;
+  const model::Exception decoded = model::DecodeException(exception);
+  return !decoded.containers && std::ranges::any_of(decoded.references, deletes);
+}
+
 std::optional<base::Error> ExceptionSettings::WhyIgnored(const input::Document& document) const {
   if (document.kind != "PolicyException" || Reads(document.namespace_name())) return std::nullopt;
   base::Error out(base::ErrorCode::kForbidden,
                   "PolicyException " + std::string(document.name()) +
-                      " is ignored: its namespace is not in --exception-namespace");
+                      (StopsDeletions(document.root) ? " stops the DeletingPolicy that it names"
+                                                     : " is ignored") +
+                      ": its namespace is not in --exception-namespace");
   out.hint =
       "move it to a namespace that is listed there, or use --self-service-exceptions. Do not list "
       "a tenant's namespace: a listed namespace can exempt objects in the whole cluster";
@@ -43,6 +64,25 @@ std::optional<base::Error> ExceptionSettings::WhyIgnored(const input::Document& 
 policy::ExceptionUse ExceptionSettings::UseOf(const input::Document& document) const {
   if (document.kind != "PolicyException") return {};
   return {.is_tenants = self_service && !Trusts(document.namespace_name()), .is_weighed = weighs};
+}
+
+doc::Value NamesOfException(const doc::Value& exception, base::Arena& arena) {
+  const model::Exception decoded = model::DecodeException(exception);
+  if (decoded.containers) return {};
+  doc::ListBuilder references;
+  for (const model::PolicyReference& one : decoded.references) {
+    // A classic reference may have the form NAMESPACE/NAME.
+    references.Add(doc::MapWithoutUnset(
+        arena, {{"name", one.name.substr(one.name.find('/') + 1)},
+                {"kind", one.is_classic ? std::string_view("ClusterPolicy") : one.kind}}));
+  }
+  const model::PolicyId id = model::PolicyId::Of(exception);
+  return doc::MapWithoutUnset(
+      arena, {{"apiVersion", "policies.kyverno.io/v1"},
+              {"kind", "PolicyException"},
+              {"metadata", doc::MapWithoutUnset(arena, {{"name", id.name}, {"namespace", id.ns}})},
+              {"spec", doc::MapWithoutUnset(arena, {{"policyRefs", references.Build(arena)},
+                                                    {"expiresAt", decoded.expires_at}})}});
 }
 
 std::vector<doc::Value> PolicySources::Attached(bool with_tenants) const {

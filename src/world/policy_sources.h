@@ -37,10 +37,20 @@ struct ExceptionSettings {
   bool Trusts(std::string_view ns) const;
   // Whether the exceptions of a namespace are loaded at all.
   bool Reads(std::string_view ns) const { return self_service || Trusts(ns); }
+  // Returns true if no exception is loaded, wherever it is.
+  bool ReadsNone() const;
+  // Returns true if the exception is not loaded, and therefore stops a DeletingPolicy that it
+  // names under that kind.
+  bool StopsDeletions(const doc::Value& exception) const;
   // The warning about a document that is an exception, and is not loaded.
   std::optional<base::Error> WhyIgnored(const input::Document& document) const;
   policy::ExceptionUse UseOf(const input::Document& document) const;
 };
+
+// Returns an exception of policies.kyverno.io that has only the name, the references and the expiry
+// of `exception`, which may be of either API group. It has no expressions, so it is safe to load
+// whoever wrote them. The result is null for an exception that can only affect validation.
+doc::Value NamesOfException(const doc::Value& exception, base::Arena& arena);
 
 // A policy, binding or exception, also one that was refused.
 struct PolicySource {

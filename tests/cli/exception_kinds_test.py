@@ -115,7 +115,8 @@ class EveryKind(Scenario):
                     )
                 for trusted in ("xy", "default", "''"):
                     self.assertEqual(
-                        self.outcome(policy, exception, flags=f"--exception-namespace {trusted}"), "applies"
+                        self.outcome(policy, exception, flags=f"--exception-namespace {trusted}"),
+                        "stopped" if (form, trusted) == ("deleting", "''") else "applies",
                     )
 
     def test_a_manifest_cannot_exempt_itself(self):

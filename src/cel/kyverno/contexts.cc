@@ -11,6 +11,7 @@
 #include "cel/eval/value_json.h"
 #include "cel/k8s/libraries.h"
 #include "cel/kyverno/libraries.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/expansion.h"
 #include "functions/x509.h"
@@ -316,6 +317,18 @@ using kyverno::ContextOf;
 
 constexpr std::string_view kHttpFailed = "request failed";
 
+// Returns the response, or an error unless it has a 2xx status and a JSON body.
+Value SuccessfulResponse(CallContext& context, const Value& response) {
+  const std::int64_t status = doc::IntegerAt(response, "statusCode");
+  const Value* body = response.Find("body");
+  const bool lacks_json = response.size() == 2 && body != nullptr && body->is_null();
+  if (status / 100 == 2 && !lacks_json) return response;
+  return kyverno::Failure(
+      context, kHttpFailed,
+      "the response has the status " + std::to_string(status) + (lacks_json ? " and no JSON" : "") +
+          "; repair the service, or test statusCode to handle such a response yourself");
+}
+
 Value Call(CallContext& context, const Value& self, std::string_view method, const Value& url,
            const Value& data, const Value& headers) {
   const kyverno::ContextRep& rep = ContextOf(self);
@@ -333,7 +346,8 @@ Value Call(CallContext& context, const Value& self, std::string_view method, con
   }
   provider::Lookup answer =
       outside != nullptr ? outside->Http(call, context.arena) : provider::Lookup::Unknown();
-  if (answer.found()) return answer.object;
+  if (answer.found())
+    return rep.requires_success ? SuccessfulResponse(context, answer.object) : answer.object;
   if (answer.error.empty()) {
     answer.error = std::string("no mock for ").append(method).append(" ").append(call.url);
     answer.error.append(" (offline)");
@@ -356,7 +370,8 @@ Value Client(CallContext& context, Args args) noexcept {
     return kyverno::Failure(context, kHttpFailed, "failed to parse PEM CA bundle for APICall");
   }
   return k8s::NewHost<kyverno::ContextRep>(context.arena, kyverno::kHttpHost,
-                                           ContextOf(args[0]).policy_namespace, bundle);
+                                           ContextOf(args[0]).policy_namespace, bundle,
+                                           ContextOf(args[0]).requires_success);
 }
 
 #define PC_CTX "http.Context"
@@ -387,5 +402,10 @@ constexpr Library kContextHttpLibrary{"kyverno.http", kContextHttpOverloads};
 }  // namespace
 
 const Library& KyvernoHttpLibrary() { return kContextHttpLibrary; }
+
+doc::Value MakeHttpRequiringSuccess(std::string_view policy_namespace, base::Arena& arena) {
+  return k8s::NewHost<kyverno::ContextRep>(arena, kyverno::kHttpHost, policy_namespace,
+                                           std::string_view(), true);
+}
 
 }  // namespace portcullis::cel

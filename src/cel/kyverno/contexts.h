@@ -32,6 +32,7 @@ inline constexpr Type kGvrType{TypeKind::kOpaque, "schema.GroupVersionResource",
 struct ContextRep : doc::HostRep {
   std::string_view policy_namespace;  // empty: a cluster policy
   std::string_view ca_bundle = {};    // of http.Client
+  bool requires_success = false;      // see MakeHttpRequiringSuccess
 };
 
 struct GvrRep : doc::HostRep {
@@ -62,6 +63,10 @@ bool SplitApiVersion(std::string_view api_version, std::string_view& group,
 }  // namespace portcullis::cel::kyverno
 
 namespace portcullis::cel {
+
+// Returns a value for the variable `http`, whose calls fail unless the response has a 2xx status
+// and a JSON body.
+doc::Value MakeHttpRequiringSuccess(std::string_view policy_namespace, base::Arena& arena);
 
 // Where a generated object goes.
 struct GenerateTarget {

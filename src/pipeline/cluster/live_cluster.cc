@@ -201,7 +201,10 @@ LiveCluster::StoredObjects LiveCluster::AddDefinitions(Inputs& inputs) {
     const auto add = [&](const Value& object) {
       // Skip exceptions in namespaces that are not read. The builder would warn about each one, but
       // what other users have stored is no fault of this run.
-      if (is_exception && !settings.Reads(MetadataField(object, "namespace"))) return true;
+      if (is_exception && !settings.Reads(MetadataField(object, "namespace"))) {
+        inputs.builder().AddIgnoredException(object);
+        return true;
+      }
       const auto stored = server::StoreDocument(kind, object, nullptr).object;
       if (stored == nullptr) return true;
       exceptions += is_exception ? 1 : 0;

@@ -37,6 +37,8 @@ struct ExceptionUse {
   bool is_tenants = false;  // a self-service exception
   // It counts as used only for objects that fail without it, which takes a second evaluation.
   bool is_weighed = false;
+  // No namespace is trusted, so the exception only stops the DeletingPolicies that it names.
+  bool is_untrusted = false;
 };
 
 // One document with a policy, binding or the like. The value outlives the set.

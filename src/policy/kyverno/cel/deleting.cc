@@ -1,9 +1,13 @@
 #include "policy/kyverno/cel/deleting.h"
 
+#include <algorithm>
+
+#include "cel/kyverno/contexts.h"
 #include "go/time.h"
 #include "policy/common/expression.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/cel/evaluate.h"
+#include "policy/kyverno/cel/http_status.h"
 #include "policy/kyverno/cel/load.h"
 
 namespace portcullis::policy::kyverno {
@@ -59,6 +63,11 @@ class DeletingLoader final : public KindLoader {
       policy->match_conditions = CompileConditions(spec, "conditions", scope, errors);
     }
     if (errors.enough()) return policy;
+    HttpUse http;
+    for (const auto* list : {&policy->variables, &policy->match_conditions}) {
+      for (const NamedExpression& one : *list) http.Add(one.expression);
+    }
+    policy->ignores_http_status = http.IgnoresStatus();
     if (!plain) RequireRules(*policy, errors);
     LoadSchedule(spec, *policy, errors);
     return policy;
@@ -95,6 +104,12 @@ class DeletingRun {
     if (request.kind.group.empty() && request.kind.kind == "Namespace") {
       activation_.Bind("namespaceObject", request.object);
     }
+    // The policy and its exceptions share the variables, so they must also share `http`.
+    const auto ignores_status = [](const Attached& one) {
+      return one.exception->ignores_http_status;
+    };
+    if (policy_.ignores_http_status || std::ranges::any_of(policy_.exceptions, ignores_status))
+      activation_.Bind("http", cel::MakeHttpRequiringSuccess(policy_.info.ns, context_.arena));
     activation_.BindVariables();
     const Grants grants = GrantsOf(policy_, Effect::kWrites, activation_, context_, out_);
     if (context_.observer != nullptr)

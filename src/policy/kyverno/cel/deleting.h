@@ -19,6 +19,7 @@ namespace portcullis::policy::kyverno {
 
 struct DeletingPolicy final : PolicyCommon {
   std::optional<functions::CronSchedule> schedule;  // set once it is loaded
+  bool ignores_http_status = false;                 // see HttpUse
   std::string propagation;                          // deletionPropagationPolicy; empty: the API's
 };
 

@@ -16,6 +16,7 @@
 #include "go/time.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/cel/evaluate.h"
+#include "policy/kyverno/cel/http_status.h"
 #include "policy/kyverno/common/tenant_budget.h"
 
 namespace portcullis::policy::kyverno {
@@ -201,13 +202,12 @@ Form LoadForm(const Value& spec, const ExceptionScope& scope, FieldErrors& error
         compile(ExceptionPart::kControl, controls[i], "expression", path, ResultType::kBool);
     control.message = controls[i].StringAt("message");
     control.reason = controls[i].StringAt("reason");
-    if (control.reason.empty()) control.reason = "Invalid";
     constexpr std::string_view kReasons[] = {"Unauthorized", "Forbidden", "Invalid",
                                              "RequestEntityTooLarge"};
-    if (std::ranges::count(kReasons, control.reason) == 0) {
+    if (!control.reason.empty() && std::ranges::count(kReasons, control.reason) == 0) {
       warnings.push_back(Child(path, "reason") + ": " + go::GoQuote(control.reason) +
-                         " is not a reason, and counts as Invalid");
-      control.reason = "Invalid";
+                         " is not a reason, and counts as Invalid, or as Forbidden for an update");
+      control.reason.clear();
     }
     if (!controls[i].StringAt("messageExpression").empty()) {
       control.message_expression = compile(ExceptionPart::kControl, controls[i],
@@ -306,6 +306,7 @@ PolicyException LoadException(const Value& object, FieldErrors& errors,
                               std::vector<std::string>& warnings, ExceptionUse use) {
   PolicyException out;
   out.scope = LoadScope(object, use, errors);
+  out.is_untrusted = use.is_untrusted;
   if (const Value* metadata = object.Find("metadata"); metadata != nullptr) {
     out.name = metadata->StringAt("name");
     out.ns = metadata->StringAt("namespace");
@@ -317,6 +318,10 @@ PolicyException LoadException(const Value& object, FieldErrors& errors,
   const model::Exception decoded = model::DecodeException(object);
   LoadRefs(decoded, out, errors);
   out.form = LoadForm(spec, out.scope, errors, warnings);
+  HttpUse http;
+  for (const NamedExpression& condition : out.form.conditions) http.Add(condition.expression);
+  for (const Validation& control : out.form.controls) http.Add(control.expression);
+  out.ignores_http_status = http.IgnoresStatus();
   out.author = autogen::AuthorOfException(object);
   out.could_read_pod_metadata =
       out.author == autogen::Author::kException && !autogen::IsWrittenForControllers(object);
@@ -365,6 +370,15 @@ std::string_view ControlMessage(const Validation& control, PolicyActivation& act
   return arena.Join({"failed expression: ", control.expression.source});
 }
 
+// An update is not denied as Invalid by default, because `kubectl apply --force` answers that
+// reason by deleting the object.
+std::string_view ReasonOfControl(const Validation& control, const GrantRules& rules) {
+  if (!control.reason.empty()) return control.reason;
+  return rules.context != nullptr && rules.context->request.operation == match::Operation::kUpdate
+             ? "Forbidden"
+             : "Invalid";
+}
+
 enum class Attempt : std::uint8_t {
   kGranted,
   kNotMatched,
@@ -384,6 +398,12 @@ Attempt Try(const Attached& attached, const GrantRules& rules, PolicyActivation&
   if (exception.expires_at_ns && rules.now_ns >= *exception.expires_at_ns) {
     text = arena.Join({"expired at ", exception.expires_at});
     return lapsed;
+  }
+  if (exception.is_untrusted) {
+    text =
+        "no namespace is trusted for exceptions; list its namespace in the chart value "
+        "exceptionNamespaces (--exception-namespace), or delete it";
+    return Attempt::kUnusable;
   }
   // A policy that changes objects honours an exception until it is deleted, whatever its TTL.
   const bool validates = rules.policy == nullptr || rules.policy->info.type->validates();
@@ -414,7 +434,7 @@ Attempt Try(const Attached& attached, const GrantRules& rules, PolicyActivation&
     const Evaluated result = controls.Evaluate(control.expression);
     if (IsTrue(result)) continue;
     text = ControlMessage(control, controls, arena);
-    reason = control.reason;
+    reason = ReasonOfControl(control, rules);
     if (result.state == Evaluated::State::kValue) return Attempt::kWithheld;
     text = arena.Join({text, ": its validations cannot be evaluated: ", result.error});
     return Attempt::kError;

@@ -94,6 +94,8 @@ struct PolicyException {
   // Not empty: why the exception is invalid. It then exempts nothing, and `form` has only the
   // conditions that compile, so that it matches all that its author may have meant.
   std::string problem;
+  bool is_untrusted = false;         // see ExceptionUse
+  bool ignores_http_status = false;  // see HttpUse
 
   bool RefersTo(std::string_view policy_kind, std::string_view policy_name) const;
   // Nothing but an exemption from the whole policy.

@@ -147,6 +147,7 @@ class KyvernoLoader final : public FamilyLoader {
 
   std::shared_ptr<const LoadedDocument> Add(const SourceDocument& document, LoadMode mode,
                                             base::Arena& arena, LoadReport& report) override {
+    if (document.exception_use.is_untrusted) return AddUntrusted(document);
     const auto kind = Find(document.value.StringAt("kind"));
     const bool exception = kind == kinds_.end();
     const FieldFindings findings =
@@ -178,6 +179,8 @@ class KyvernoLoader final : public FamilyLoader {
     if (loaded.policy != nullptr) {
       Kind& kind = *Find(loaded.policy->info.kind);
       kind.policies.push_back(kind.Copy(*loaded.policy, span));
+    } else if (loaded.exception->is_untrusted) {
+      untrusted_exceptions_.push_back(std::make_shared<PolicyException>(*loaded.exception));
     } else {
       auto exception = std::make_shared<PolicyException>(*loaded.exception);
       exception->span = span;
@@ -206,7 +209,10 @@ class KyvernoLoader final : public FamilyLoader {
       SortAndReplace(kind.policies, [](const PolicyCommon& item) {
         return std::tie(item.info.ns, item.info.name);
       });
-      for (const auto& policy : kind.policies) Attach(kind, *policy, notes);
+      for (const auto& policy : kind.policies) {
+        Attach(kind, *policy, notes);
+        if (policy->info.type->verb == Verb::kDelete) AttachUntrusted(*policy);
+      }
       std::unique_ptr<KindSet> set = kind.loader->Build(std::move(kind.policies));
       // What concerns no kind in particular is told by the first.
       set->TakeNotes(std::exchange(notes, {}));
@@ -219,6 +225,17 @@ class KyvernoLoader final : public FamilyLoader {
   std::vector<Kind>::iterator Find(std::string_view kind) {
     return std::find_if(kinds_.begin(), kinds_.end(),
                         [kind](const Kind& known) { return known.Reads(kind); });
+  }
+
+  // An untrusted exception is never refused, because its faults must not let a deletion go ahead.
+  std::shared_ptr<const LoadedDocument> AddUntrusted(const SourceDocument& document) {
+    FieldErrors errors;
+    std::vector<std::string> warnings;
+    auto out = std::make_shared<Loaded>();
+    out->exception = std::make_shared<PolicyException>(
+        LoadException(document.value, errors, warnings, document.exception_use));
+    Take(*out, document.span);
+    return out;
   }
 
   // Offline the answers come from files, and anyone may use them.
@@ -331,6 +348,7 @@ class KyvernoLoader final : public FamilyLoader {
     }
     exceptions_by_name_ = ByPolicyName(exceptions_);
     invalid_by_name_ = ByPolicyName(invalid_exceptions_);
+    untrusted_by_name_ = ByPolicyName(untrusted_exceptions_);
   }
 
   // The valid exceptions that refer to a policy of this name, of whatever kind.
@@ -447,6 +465,22 @@ class KyvernoLoader final : public FamilyLoader {
     }
   }
 
+  // Like a trusted exception, an untrusted one also means the policy if it has the wrong kind, and
+  // no other policy fits.
+  void AttachUntrusted(PolicyCommon& policy) const {
+    const PolicyInfo& info = policy.info;
+    const auto means_policy = [&](const PolicyRef& ref) {
+      const bool means_other = ref.kind == "ClusterPolicy"
+                                   ? shared_->classic_policies.contains(ref.name)
+                                   : names_.contains({ref.kind, ref.name});
+      return ref.name == info.name && (ref.kind == info.kind || !means_other);
+    };
+    for (const auto& exception : Naming(untrusted_by_name_, info.name)) {
+      if (std::ranges::any_of(exception->refs, means_policy))
+        policy.exceptions.push_back({exception, nullptr});
+    }
+  }
+
   static void NoteUnknownVariables(const PolicyException& exception, const PolicyCommon& policy,
                                    base::ErrorList& notes) {
     for (std::size_t i = 0; i < exception.form.controls.size(); ++i) {
@@ -505,10 +539,12 @@ class KyvernoLoader final : public FamilyLoader {
   std::vector<std::shared_ptr<PolicyException>> exceptions_;
   // They exempt nothing, but stop the policies that write. A valid namesake does not replace one.
   std::vector<std::shared_ptr<PolicyException>> invalid_exceptions_;
+  std::vector<std::shared_ptr<PolicyException>> untrusted_exceptions_;  // see ExceptionUse
   // Finish makes these, so that it need not compare each exception with each policy.
   std::set<std::pair<std::string, std::string>> names_;  // the kind and name of each policy
   ExceptionIndex exceptions_by_name_;
   ExceptionIndex invalid_by_name_;
+  ExceptionIndex untrusted_by_name_;
 };
 
 }  // namespace
