@@ -43,7 +43,7 @@ using doc::Value;
 // the subcommand's flags.
 class Scaffold {
  public:
-  Scaffold(const CreateArgs& args, std::int64_t now_ns) : args_(args), now_ns_(now_ns) {}
+  explicit Scaffold(const Args& all) : all_(all), args_(all.create), now_ns_(RunTime(all)) {}
 
   base::Result<Value> Build() {
     if (args_.kind == "test") Test();
@@ -276,8 +276,13 @@ class Scaffold {
     std::size_t deleting = 0;
     for (const std::string& word : All("policy")) {
       const std::size_t slash = word.find('/');
-      const std::string kind =
-          slash == std::string::npos ? "ValidatingPolicy" : word.substr(0, slash);
+      const base::Result<std::string> meant =
+          slash == std::string::npos ? FindKindOfPolicy(word, all_) : word.substr(0, slash);
+      if (!meant.ok()) {
+        error_ = meant.error().message;
+        return;
+      }
+      const std::string& kind = *meant;
       const policy::PolicyKind* known = policy::FindPolicyKind(kind);
       if (known == nullptr || known->family != policy::Family::kKyvernoCel)
         error_ = "--policy: " + kind + " is not a kind of policies.kyverno.io";
@@ -412,6 +417,7 @@ class Scaffold {
     Set(root_, {"data", "namespaces"}, json::ToString(namespaces.Build(arena_)));
   }
 
+  const Args& all_;
   const CreateArgs& args_;
   std::int64_t now_ns_;
   base::Arena arena_;
@@ -465,7 +471,7 @@ base::Result<void> CheckNewException(const Value& exception) {
 base::Result<void> WriteScaffold(const Args& all) {
   const CreateArgs& args = all.create;
   if (args.kind == "policy") return WriteExamplePolicy(args);
-  Scaffold scaffold(args, RunTime(all));
+  Scaffold scaffold(all);
   PC_ASSIGN(Value document, scaffold.Build());
   if (args.kind == "exception") PC_TRY(CheckNewException(document));
   base::Arena arena;

@@ -3,6 +3,8 @@
 
 // Declares the parts of `create` that read or write more than one file.
 
+#include <string>
+
 #include "base/arena.h"
 #include "base/error.h"
 #include "cli/args/args.h"
@@ -13,6 +15,11 @@ namespace portcullis::cli {
 // Implements `create policy`: writes an example policy and its test into a directory. It never
 // overwrites a file.
 base::Result<void> WriteExamplePolicy(const CreateArgs& args);
+
+// Returns the kind of the policy that `create exception --policy NAME` means. It looks among the
+// policies of portcullis.yaml, or else below the working directory. If it finds none of that name,
+// the kind is ValidatingPolicy. It fails if the name is ambiguous, or that of a classic policy.
+base::Result<std::string> FindKindOfPolicy(const std::string& name, const Args& args);
 
 // Implements `create test`: returns `test` with the results that its policies currently give. It
 // writes the mutated and generated objects next to the file of `-o`. If a file that the test names

@@ -61,7 +61,8 @@ void DeclareCreateException(Command& create, Args& args) {
   exception.Add("-n,--namespace NAMESPACE", "its namespace");
   exception.Add("--policy-rules LIST", "classic rules to exempt from: POLICY,RULE,...");
   exception.Add("--policy POLICY",
-                "CEL policies to exempt from: [KIND/]NAME (default kind: ValidatingPolicy)");
+                "CEL policies to exempt from: [KIND/]NAME (default kind: that of the policy in "
+                "your files, or ValidatingPolicy)");
   exception.Add("--condition EXPRESSION",
                 "with --policy: exempt only resources for which this CEL expression is true");
   exception.Add(
