@@ -1,5 +1,6 @@
 #include "autogen/native.h"
 
+#include "autogen/debugging.h"
 #include "autogen/failing_conditions.h"
 
 #include <algorithm>
@@ -378,7 +379,10 @@ class Translation {
     doc::MapBuilder spec;
     if (const doc::Value* policy = spec_->Find("failurePolicy")) spec.Set("failurePolicy", *policy);
     if (const doc::Value* constraints = spec_->Find("matchConstraints")) {
-      spec.Set("matchConstraints", *constraints);
+      spec.Set("matchConstraints",
+               ConstraintsWithDebugging(mutating_ ? "MutatingPolicy" : "ValidatingPolicy", *spec_,
+                                        arena_)
+                   .value_or(*constraints));
     }
     const doc::Value conditions = Conditions();
     if (conditions.size() != 0) spec.Set("matchConditions", conditions);

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "analysis/analysis.h"
+#include "autogen/debugging.h"
 #include "autogen/generate.h"
 #include "doc/accessors.h"
 #include "guide/cel_trees.h"
@@ -46,8 +47,10 @@ std::optional<base::Error> FindUnseenDebugContainers(const Value& policy) {
   const Value spec = doc::MapAt(policy, "spec");
   const bool sees_pods =
       MatchesPods(spec, Operation::kCreate, "") || MatchesPods(spec, Operation::kUpdate, "");
+  base::Arena arena;
   if (kind == nullptr || !sees_pods || webhooks::SkipsAdmission(spec) ||
       MatchesPods(spec, Operation::kUpdate, "ephemeralcontainers") ||
+      autogen::ConstraintsWithDebugging(kind->name, spec, arena) ||
       std::ranges::none_of(analysis::RulesOf(policy), ChecksEphemeralContainers))
     return std::nullopt;
 
@@ -55,7 +58,6 @@ std::optional<base::Error> FindUnseenDebugContainers(const Value& policy) {
                       "the policy reads ephemeralContainers, but does not see the request with "
                       "which `kubectl debug` adds one",
                       "spec.matchConstraints.resourceRules");
-  base::Arena arena;
   if (kind->family != policy::Family::kKyvernoCel ||
       autogen::Generate(policy, arena).variants.empty()) {
     warning.hint =

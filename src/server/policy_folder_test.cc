@@ -9,6 +9,7 @@
 #include <string>
 
 #include "json/json.h"
+#include "server/stand_in.h"
 #include "webhooks/post.h"
 
 namespace portcullis::server {
@@ -158,6 +159,22 @@ TEST_F(Folder, EveryKindHasAStandIn) {
     EXPECT_EQ(Ask(loaded, "1").find("JSONPatch{"), std::string::npos) << Ask(loaded, "1");
     fs::remove(path_ / file);
   }
+}
+
+TEST(StandIns, SeeDebugContainersIfThePolicyDoes) {
+  const auto sees_debugging = [](const std::string& list) {
+    base::Arena arena;
+    const std::string text =
+        R"json({"apiVersion":"policies.kyverno.io/v1","kind":"ValidatingPolicy","metadata":{"name":"p"},
+        "spec":{"matchConstraints":{"resourceRules":[{"apiGroups":[""],"apiVersions":["v1"],
+        "operations":["UPDATE"],"resources":["pods"]}]},"validations":[{"expression":"x("},
+        {"expression":"size(object.spec.)json" +
+        list + R"json() == 1"}]}})json";
+    const std::string stand_in = StandIns(*json::Parse(text, arena), "broken", false).at(0);
+    return stand_in.find("pods/ephemeralcontainers") != std::string::npos;
+  };
+  EXPECT_TRUE(sees_debugging("ephemeralContainers"));
+  EXPECT_FALSE(sees_debugging("containers"));
 }
 
 TEST_F(Folder, UnreadableFilesAndMissingFoldersTakeNothingAway) {

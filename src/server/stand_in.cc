@@ -4,6 +4,8 @@
 #include <initializer_list>
 #include <span>
 
+#include "autogen/debugging.h"
+#include "doc/edit.h"
 #include "doc/fields.h"
 #include "doc/path.h"
 #include "go/text.h"
@@ -122,9 +124,15 @@ std::vector<std::string> StandIns(const Value& policy, std::string_view why, boo
     }
   } else if (kind->validates() || kind->verb == policy::Verb::kMutate) {
     if (spec->Find("matchConstraints") == nullptr) return out;
-    out.push_back(OfExpressions(policy, *spec, *kind, message,
+    // The stand-in reads no debug containers, so it must name their request to go on seeing it.
+    base::Arena arena;
+    const auto extended =
+        is_too_large ? std::nullopt : autogen::ConstraintsWithDebugging(kind->name, *spec, arena);
+    const Value seen =
+        extended ? doc::WithEntry(arena, *spec, "matchConstraints", *extended) : *spec;
+    out.push_back(OfExpressions(policy, seen, *kind, message,
                                 {"matchConstraints", "matchConditions", "evaluation", "autogen"}));
-    out.push_back(OfExpressions(policy, *spec, *kind, message, {"matchConstraints"}));
+    out.push_back(OfExpressions(policy, seen, *kind, message, {"matchConstraints"}));
   }
   if (is_too_large && kind->namespaced && !out.empty()) {
     // So may its match rules be. A wildcard leaves policies alone, so that it can be repaired.

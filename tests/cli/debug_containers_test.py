@@ -11,6 +11,7 @@ import yaml
 
 WARNING = "`kubectl debug` adds one"
 PINNED = "object.spec.?ephemeralContainers.orValue([]).all(c, !c.image.endsWith(':latest'))"
+PROBED = "object.spec.?ephemeralContainers.orValue([]).all(c, has(c.readinessProbe))"
 POLICY = validating("p", PINNED)
 
 
@@ -45,7 +46,7 @@ class DebugContainers(Scenario):
             [mutating("p", f"{PINNED} ? [] : [JSONPatch{{op: 'add', path: '/spec/hostPID', value: false}}]")],
             [with_spec(ATTESTED, validations=[{"expression": "size(images.ephemeralContainers) == 0"}])],
             [also_matching("pods/ephemeralcontainers", "CREATE")],
-            [also_matching("*")],
+            [with_spec(also_matching("*"), validations=[{"expression": PROBED}])],
         ):
             with self.subTest(documents):
                 self.assertIn(WARNING, self.check(*documents))
@@ -55,7 +56,7 @@ class DebugContainers(Scenario):
             validating("p", "object.metadata.name != 'ephemeralContainers'"),
             with_spec(POLICY, evaluation={"admission": {"enabled": False}}),
             ATTESTED,
-            *map(also_matching, ("pods/ephemeralcontainers", "pods/*", "*/*")),
+            *map(also_matching, ("pods/ephemeralcontainers", "pods/*", "*/*", "*")),
         ):
             with self.subTest(policy):
                 self.assertNotIn(WARNING, self.check(policy))

@@ -107,7 +107,8 @@ class Gaps(Scenario):
             self.finds([], policies)
 
     def test_debugging_is_reported_until_it_is_checked_or_accepted(self):
-        self.finds(["debug-container"], cel("p", EVERY + OURS))
+        self.finds([], cel("p", EVERY + OURS))
+        self.finds(["debug-container"], vap("p", EVERY + OURS))
         self.finds(["debug-container"], cel("p", WITH_INIT + OURS))
         self.finds([], cel("p", WITH_INIT + OURS), intended="debug-container")
 

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "autogen/debugging.h"
 #include "cel/kyverno/values.h"
 #include "doc/edit.h"
 #include "policy/common/blame.h"
@@ -468,6 +469,11 @@ void WebhookAnswer::Add(const PolicyCommon& policy, const Evaluation& evaluation
   }
   const bool failed = evaluation.outcome == Outcome::kFail;
   if (!failed && evaluation.outcome != Outcome::kError) return;
+  if (failed && policy.has_added_debugging &&
+      context_.request.sub_resource == autogen::kDebugSubresource)
+    message = arena.Join({message,
+                          " (the policy reads ephemeralContainers, so the debug container and the "
+                          "rest of the Pod must comply)"});
   const std::string_view text =
       arena.Join({"Policy ", policy.info.name, failed ? " failed: " : " error: ",
                   WithExceptionErrors(message, evaluation.properties, arena)});

@@ -4,6 +4,7 @@
 #include <map>
 #include <mutex>
 
+#include "autogen/debugging.h"
 #include "cel/syntax/ast.h"
 #include "cel/syntax/parser.h"
 #include "doc/accessors.h"
@@ -131,7 +132,10 @@ void LoadCommon(const doc::Value& object, PolicyCommon& policy, FieldErrors& err
   LoadEvaluation(spec, policy);
   if (const doc::Value* constraints = doc::Member(spec, "matchConstraints");
       constraints != nullptr) {
-    policy.constraints = match::MatchResources::FromValue(*constraints);
+    base::Arena arena;
+    const auto extended = autogen::ConstraintsWithDebugging(policy.info.kind, spec, arena);
+    policy.has_added_debugging = extended.has_value();
+    policy.constraints = match::MatchResources::FromValue(extended.value_or(*constraints));
   }
 }
 

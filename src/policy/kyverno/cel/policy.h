@@ -54,6 +54,7 @@ struct PolicyCommon {
   bool admission = true;   // evaluation.admission.enabled
   bool background = true;  // evaluation.background.enabled
   match::MatchResources constraints;
+  bool has_added_debugging = false;  // `constraints` come from autogen::ConstraintsWithDebugging
   std::vector<NamedExpression> match_conditions;
   std::vector<NamedExpression> variables;
   std::vector<AuditAnnotation> audit_annotations;
