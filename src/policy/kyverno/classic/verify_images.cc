@@ -180,10 +180,15 @@ class ImagesRun {
     return image;
   }
 
-  // A tag that another rule has pinned must still be verified.
+  // A tag that another rule has pinned must still be verified. A bare digest has the empty tag,
+  // which only a pattern for all tags matches.
   bool Covers(const ImageEntry& entry, const RuleImage& image) const {
-    return entry.Names(image.name) ||
-           (entry.verifies() && IsPinnedTag(image) && entry.Names(WithoutDigest(image).name));
+    if (entry.Names(image.name)) return true;
+    if (!entry.verifies() || image.found.parts.digest.empty()) return false;
+    if (IsPinnedTag(image)) return entry.Names(WithoutDigest(image).name);
+    RuleImage untagged = image;
+    untagged.found.parts.tag = {};
+    return entry.Names(WithoutDigest(untagged).name);
   }
 
   // Reported only if no other image fails, which would deny whatever the failurePolicy.

@@ -7,9 +7,11 @@
 #include <vector>
 
 #include "base/work_meter.h"
+#include "functions/image_reference.h"
 #include "go/regex_budget.h"
 #include "policy/kyverno/common/assumed_signatures.h"
 #include "policy/kyverno/common/image_access.h"
+#include "policy/kyverno/common/image_variables.h"
 #include "policy/kyverno/common/objects.h"
 #include "provider/newest_attestation.h"
 #include "provider/no_registry.h"
@@ -85,6 +87,23 @@ bool MatchedBeforePinning(std::string_view image, const provider::Providers& pro
   const std::size_t slash = tagged.find('/');
   return with_any_tag(tagged) || (tagged.substr(0, slash) == providers.settings->image_registry() &&
                                   with_any_tag(tagged.substr(slash + 1)));
+}
+
+// Returns true if `matches` holds for the image's full name, as classic rules see it. An image with
+// a digest is also tried with the empty tag, which only a pattern for all tags matches.
+bool MatchesOtherSpelling(std::string_view image, RequestContext& context,
+                          absl::FunctionRef<bool(std::string_view)> matches) {
+  FoundImage full{};
+  std::string error;
+  if (!functions::ParseCanonicalImage(image, full.parts, error,
+                                      context.providers.settings->image_registry()))
+    return false;
+  if (matches(full.Reference(context.arena))) return true;
+  if (full.parts.digest.empty()) return false;
+  const std::string_view as_written = image.substr(0, image.find('@'));
+  if (full.parts.tag.empty() && matches(context.arena.Join({as_written, ":"}))) return true;
+  full.parts.digest = {};
+  return matches(full.Reference(context.arena));
 }
 
 struct EqualPayloads {
@@ -163,7 +182,9 @@ bool ImageRules::Cover(std::string_view image, RequestContext& context, std::str
   for (const ImageReferenceMatch& match : references) {
     if (match.glob != nullptr) {
       const auto matches = [&](std::string_view name) { return match.glob->FullMatch(name); };
-      if (matches(image) || MatchedBeforePinning(image, context.providers, matches)) return true;
+      if (matches(image) || MatchedBeforePinning(image, context.providers, matches) ||
+          MatchesOtherSpelling(image, context, matches))
+        return true;
       continue;
     }
     const auto value_of = [&](std::string_view name) {
@@ -348,8 +369,8 @@ doc::Value ImageVerification::Payload(std::string_view image, std::string_view a
     }
     return found->second.payload;
   }
-  return Failure(arena, std::string(kFailed) + "the attestation " + std::string(attestation) +
-                            " of " + std::string(image) + " was not verified");
+  return Failure(arena, arena.Join({kFailed, "the attestation ", attestation, " of ", image,
+                                    " was not verified"}));
 }
 
 namespace {
