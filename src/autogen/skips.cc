@@ -60,6 +60,14 @@ bool ChangesFinalizersOrOwners(const match::AdmissionRequest& request) {
          !IsUnchanged(request, {"metadata", "ownerReferences"});
 }
 
+bool KeepsPodSpec(const match::AdmissionRequest& request) {
+  return IsKind(request, "", "Pod") && IsObjectUpdate(request) && IsUnchanged(request, {"spec"});
+}
+
+bool IsFromDeploymentController(const match::AdmissionRequest& request) {
+  return std::ranges::count(kDeploymentControllers, request.user_info.StringAt("username")) != 0;
+}
+
 // Returns true if the rule may skip the Deployment controller's requests for ReplicaSets. A
 // validation may if the Deployment has passed the same check. A mutation always must, or the
 // controller would replace its ReplicaSet forever.
@@ -75,8 +83,7 @@ bool IsOwnedReplicaSet(const GeneratedRule& rule, const match::AdmissionRequest&
   const std::string_view user = request.user_info.StringAt("username");
   return rule.sees_every_pod || user.empty() || request.object.is_null() ||
          KeepsTemplate(request, rule.group) ||
-         (TrustsDeploymentController(rule) &&
-          std::ranges::count(kDeploymentControllers, user) != 0);
+         (TrustsDeploymentController(rule) && IsFromDeploymentController(request));
 }
 
 // Returns true for an update that only scales a workload down, suspends it, changes its finalizers
@@ -233,8 +240,17 @@ std::vector<SkipCondition> SkipConditions(const GeneratedRule& rule) {
 }
 
 bool ReleasesPod(const match::AdmissionRequest& request) {
-  return IsKind(request, "", "Pod") && IsObjectUpdate(request) &&
-         ChangesFinalizersOrOwners(request) && IsUnchanged(request, {"spec"});
+  return KeepsPodSpec(request) && ChangesFinalizersOrOwners(request);
+}
+
+bool ProtectsPodSpec(const match::AdmissionRequest& request) {
+  return KeepsPodSpec(request) &&
+         (doc::Items(doc::MapAt(request.object, "spec"), "schedulingGates").empty() ||
+          ChangesFinalizersOrOwners(request));
+}
+
+bool ProtectsReplicaSetTemplate(const match::AdmissionRequest& request) {
+  return IsKind(request, "apps", "ReplicaSet") && IsFromDeploymentController(request);
 }
 
 }  // namespace portcullis::autogen

@@ -64,6 +64,15 @@ std::vector<SkipCondition> SkipConditions(const GeneratedRule& rule);
 // mutation of the spec would make such a request fail, and the Pod could then never be deleted.
 bool ReleasesPod(const match::AdmissionRequest& request);
 
+// Returns true if the request updates a Pod and leaves its spec alone, and no mutation may change
+// that spec. Kubernetes would refuse the change, or restart a container. The spec of a Pod with a
+// scheduling gate may change, unless the request releases the Pod.
+bool ProtectsPodSpec(const match::AdmissionRequest& request);
+
+// Returns true if the Deployment controller writes a ReplicaSet. If a mutation changed the
+// template, the controller would not recognise its ReplicaSet, and would create others without end.
+bool ProtectsReplicaSetTemplate(const match::AdmissionRequest& request);
+
 }  // namespace portcullis::autogen
 
 #endif  // PORTCULLIS_AUTOGEN_SKIPS_H_

@@ -54,6 +54,7 @@ class KnownDifferences {
     for (const Draft& draft : drafts) {
       verifies_images_ = verifies_images_ || draft.kind == "ImageValidatingPolicy";
       has_overrides_ = has_overrides_ || draft.suffix.ends_with("-audit");
+      mutates_ = mutates_ || draft.kind == "MutatingPolicy";
       looks_up_ = looks_up_ || draft.looks_up;
       leaves_unpinned_ = leaves_unpinned_ || draft.leaves_unpinned;
       for (const Rule& rule : draft.rules)
@@ -109,9 +110,20 @@ class KnownDifferences {
     base::Arena arena;
     engine::ManifestOptions how;
     how.facts.operation = example.operation;
+    how.facts.user_info = example.user_info;
     const match::AdmissionRequest request =
         engine::RequestOf(snapshot_, example.object, example.old_object, arena, how).value_or({});
     if (is_native_ && autogen::ReleasesPod(request) && after.effects.empty() && !is_denied)
+      return true;
+    // A native mutation cannot keep a part of the object, so it makes all of its changes or none.
+    // If it skips the request, it cannot end in the original's error either.
+    const bool is_protected =
+        (autogen::ProtectsPodSpec(request) && !autogen::ReleasesPod(request)) ||
+        autogen::ProtectsReplicaSetTemplate(request);
+    if (is_native_ && mutates_ && is_protected && !is_denied &&
+        (after.effects.empty()
+             ? std::ranges::all_of(before.objections, &search::Objection::is_error)
+             : before.objections.empty()))
       return true;
     // In namespaces with an Audit override, the original also reports a violation that existed
     // before the update. The conversion need not.
@@ -162,6 +174,7 @@ class KnownDifferences {
   const engine::Snapshot& snapshot_;
   bool is_native_;
   bool has_overrides_ = false;
+  bool mutates_ = false;
   bool looks_up_ = false;
   bool leaves_unpinned_ = false;
   bool verifies_images_ = false;

@@ -495,9 +495,19 @@ class GeneratedRules(Scenario):
         return request(made, *pick.sample(sorted(EDITS.keys() - absent), pick.choice([0, 1, 1, 1, 2, 3])), user=user)
 
     def test_native_policies_skip_the_same_requests(self):
-        requests = [self.random_request() for _ in range(120)]
+        def is_stray(request):
+            """The Deployment controller sends no ReplicaSet without a controller. Only the webhook would keep its template."""
+            owners = request["object"]["metadata"].get("ownerReferences", [])
+            return (
+                request["kind"]["kind"] == "ReplicaSet"
+                and request["userInfo"]["username"] != "ann"
+                and not any(owner["controller"] for owner in owners)
+            )
+
+        drawn = [self.random_request() for _ in range(120)]
         replicasets = {"podControllers": {"controllers": ["replicasets"]}}
         for make in cel_check, cel_mutation, cel_merge:
+            requests = [one for one in drawn if make is cel_check or not is_stray(one["request"])]
             for source in (
                 make(),
                 make(matchConditions=NOT_THE_CONTROLLER),

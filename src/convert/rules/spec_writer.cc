@@ -287,6 +287,18 @@ bool SpecWriter::SkipControllerRequests(const Rule& rule, autogen::GeneratedRule
   return true;
 }
 
+namespace {
+
+bool WritesOnlySpec(const Value& policy) {
+  return std::ranges::all_of(analysis::RulesOf(policy), [](const analysis::Rule& rule) {
+    return std::ranges::all_of(rule.writes, [](const analysis::Write& write) {
+      return write.path.starts_with("object/spec/");
+    });
+  });
+}
+
+}  // namespace
+
 void SpecWriter::SkipPodReleases() {
   if (!selection_.Has("UPDATE") ||
       std::ranges::count(selection_.resources, "Pod", &Resource::kind) == 0)
@@ -298,11 +310,17 @@ void SpecWriter::SkipPodReleases() {
     };
     return Equal(in("object"), in("oldObject"));
   };
+  Expr may_mutate = And(is_kept("finalizers"), is_kept("ownerReferences"));
+  if (WritesOnlySpec(source_.document)) {
+    const Expr gates =
+        Select(Select(Call("dyn", {Name("object")}), "spec"), "schedulingGates", true);
+    may_mutate = And(may_mutate, Not(Equal(Size(OrValue(gates, List({}))), Int(0))));
+  }
   RequireOfEngine("not-releasing-a-pod",
                   Or({Not(Equal(Select(Name("request"), "operation"), Text("UPDATE"))),
                       Not(Equal(Select(Name("object"), "kind"), Text("Pod"))),
                       Not(Equal(Select(Name("object"), "spec"), Select(Name("oldObject"), "spec"))),
-                      And(is_kept("finalizers"), is_kept("ownerReferences"))}));
+                      may_mutate}));
 }
 
 SpecWriter::Members SpecWriter::Settings(bool has_background) const {

@@ -47,7 +47,8 @@ class SpecWriter {
 
   // Makes a native policy skip updates that change a Pod's finalizers or owners and leave its spec
   // alone. Those would fail if a mutation changed the spec. The webhook skips them by itself, but
-  // an API server does not.
+  // an API server does not. A policy that changes nothing but the spec skips all updates for which
+  // autogen::ProtectsPodSpec is true.
   void SkipPodReleases();
 
   // Returns the finished spec. The fields in `first` come before matchConstraints, and those in

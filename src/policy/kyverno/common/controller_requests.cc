@@ -9,6 +9,25 @@
 #include "policy/kyverno/common/objects.h"
 
 namespace portcullis::policy::kyverno {
+namespace {
+
+bool KeepsLabelsAndAnnotations(const match::AdmissionRequest& request) {
+  const auto is_unchanged = [&](std::string_view field) {
+    return doc::DataEqual(MapAt(MapAt(request.object, "metadata"), field),
+                          MapAt(MapAt(request.old_object, "metadata"), field));
+  };
+  return is_unchanged("labels") && is_unchanged("annotations");
+}
+
+// Returns true if a manifest stands in for its own old object, as when a policy for updates is
+// tried on one file. Nobody has then said that the update leaves the spec alone.
+bool IsOwnOldObject(const match::AdmissionRequest& request, const RequestContext& context) {
+  const bool is_manifest =
+      context.admits_new_manifest || request.user_info.StringAt("username").empty();
+  return is_manifest && !autogen::ReleasesPod(request) && KeepsLabelsAndAnnotations(request);
+}
+
+}  // namespace
 
 bool SkipsGeneratedRule(autogen::GeneratedRule rule, const PolicyInfo& policy,
                         RequestContext& context) {
@@ -33,11 +52,7 @@ bool SkipsGeneratedRule(autogen::GeneratedRule rule, const PolicyInfo& policy,
 bool OnlyReleasesPod(const doc::Value& before, const RequestContext& context) {
   match::AdmissionRequest sent = context.request;
   sent.object = before;
-  const auto is_unchanged = [&](std::string_view field) {
-    return doc::DataEqual(MapAt(MapAt(before, "metadata"), field),
-                          MapAt(MapAt(sent.old_object, "metadata"), field));
-  };
-  return autogen::ReleasesPod(sent) && is_unchanged("labels") && is_unchanged("annotations");
+  return autogen::ReleasesPod(sent) && KeepsLabelsAndAnnotations(sent);
 }
 
 doc::Value WithoutBlockingChange(const doc::Value& before, const RequestContext& context) {
@@ -46,9 +61,13 @@ doc::Value WithoutBlockingChange(const doc::Value& before, const RequestContext&
   match::AdmissionRequest sent = context.request;
   sent.object = before;
   const doc::Value* spec = doc::Member(before, "spec");
-  return spec != nullptr && autogen::ReleasesPod(sent)
-             ? doc::WithEntry(context.arena, after, "spec", *spec)
-             : after;
+  if (spec == nullptr) return after;
+  if (autogen::ProtectsPodSpec(sent) && !IsOwnOldObject(sent, context))
+    return doc::WithEntry(context.arena, after, "spec", *spec);
+  const doc::Value* pod = doc::Member(*spec, "template");
+  if (pod == nullptr || !autogen::ProtectsReplicaSetTemplate(sent)) return after;
+  return doc::WithEntry(context.arena, after, "spec",
+                        doc::WithEntry(context.arena, MapAt(after, "spec"), "template", *pod));
 }
 
 }  // namespace portcullis::policy::kyverno
