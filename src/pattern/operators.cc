@@ -193,10 +193,7 @@ base::Result<Value> ParseMembers(const Value& text, base::Arena& arena) {
   return json::Parse(text.as_string(), arena);
 }
 
-// A wildcard may stand on either side.
-bool Alike(std::string_view a, std::string_view b) {
-  return MatchWildcard(a, b) || MatchWildcard(b, a);
-}
+constexpr PlainSides kNoWildcards{.key = true, .value = true};
 
 using Texts = std::span<const std::string_view>;
 
@@ -221,8 +218,8 @@ struct Members {
     kRange,  // `range`
   };
   Kind kind = Kind::kNone;
-  bool exact = false;  // no wildcards
-  Texts texts;         // those with wildcards first, the others in order
+  PlainSides plain;
+  Texts texts;  // those with wildcards first, the others in order
   std::size_t wild = 0;
   Term range;
 
@@ -232,12 +229,12 @@ struct Members {
       Subject subject(key);
       return range.Fits(subject);
     }
-    if (exact) return std::binary_search(texts.begin(), texts.end(), text);
     // A key with wildcards is compared with each text, one without with the wild ones.
-    const bool is_wild = HasWildcard(text);
+    const bool is_wild = !plain.key && HasWildcard(text);
     const Texts compared = is_wild ? texts : texts.first(wild);
     const auto ends_search = [&](std::string_view other) {
-      return Alike(text, other) || !base::CountWork(1);
+      return (is_wild && MatchWildcard(text, other)) ||
+             (!plain.value && MatchWildcard(other, text)) || !base::CountWork(1);
     };
     return std::ranges::any_of(compared, ends_search) ||
            (!is_wild && std::binary_search(texts.begin() + static_cast<std::ptrdiff_t>(wild),
@@ -245,15 +242,16 @@ struct Members {
   }
 };
 
-Members ListMembers(const Value& list, bool exact, base::Arena& arena) {
+Members ListMembers(const Value& list, PlainSides sides, base::Arena& arena) {
   Members out;
   out.kind = Members::Kind::kTexts;
-  out.exact = exact;
+  out.plain = sides;
   const std::span<std::string_view> texts = TextsOf(list, arena);
-  const auto plain =
-      exact ? texts.begin() : std::partition(texts.begin(), texts.end(), [](std::string_view text) {
-        return MayRead(text) && HasWildcard(text);
-      });
+  const auto plain = sides.value
+                         ? texts.begin()
+                         : std::partition(texts.begin(), texts.end(), [](std::string_view text) {
+                             return MayRead(text) && HasWildcard(text);
+                           });
   std::sort(plain, texts.end(), [](std::string_view a, std::string_view b) {
     return MayRead(a.substr(0, b.size())) && a < b;
   });
@@ -264,12 +262,12 @@ Members ListMembers(const Value& list, bool exact, base::Arena& arena) {
 
 // A text that is a JSON document must be a list of strings; any other text stands for itself, and
 // so does a number or the like.
-Members TextMembers(const Value& value, bool exact, base::Arena& arena) {
+Members TextMembers(const Value& value, PlainSides plain, base::Arena& arena) {
   const auto parsed = ParseMembers(value, arena);
   if (!parsed.ok() || !(parsed->is_list() || parsed->is_map())) {
-    return ListMembers(doc::MakeList(arena, {&value, 1}), exact, arena);
+    return ListMembers(doc::MakeList(arena, {&value, 1}), plain, arena);
   }
-  return AllStrings(*parsed) ? ListMembers(*parsed, exact, arena) : Members();
+  return AllStrings(*parsed) ? ListMembers(*parsed, plain, arena) : Members();
 }
 
 bool RangeMembers(const Value& value, Members& out) {
@@ -284,24 +282,25 @@ constexpr bool IsNegated(Operator op) {
   return op == Operator::kNotIn || op == Operator::kAnyNotIn || op == Operator::kAllNotIn;
 }
 
-bool ScalarIn(Operator op, const Value& key, const Value& value, base::Arena& arena) {
+bool ScalarIn(Operator op, const Value& key, const Value& value, base::Arena& arena,
+              PlainSides plain) {
   const bool negated = IsNegated(op);
   const bool deprecated = op == Operator::kIn || op == Operator::kNotIn;
   const std::string_view text = TextOf(key, arena);
   Members members;
   if (value.is_list()) {
-    members = ListMembers(value, false, arena);
+    members = ListMembers(value, plain, arena);
   } else if (!value.is_string()) {
     return false;
-  } else if (MatchWildcard(value.as_string(), text)) {
+  } else if (plain.value ? value.as_string() == text : MatchWildcard(value.as_string(), text)) {
     return !negated;
   } else if (deprecated) {
     // No range, and no text that stands for itself.
     const auto parsed = ParseMembers(value, arena);
     if (!parsed.ok() || !AllStrings(*parsed)) return false;
-    members = ListMembers(*parsed, true, arena);
+    members = ListMembers(*parsed, kNoWildcards, arena);
   } else if (!RangeMembers(value, members)) {
-    members = TextMembers(value, true, arena);
+    members = TextMembers(value, kNoWildcards, arena);
   }
   if (members.kind == Members::Kind::kNone) return false;
   return members.Has(key, text) != negated;
@@ -320,25 +319,26 @@ bool ListInSet(Operator op, const Value& key, const Value& value, base::Arena& a
     set = *parsed;
   }
   if (!AllStrings(set)) return false;
-  const Members members = ListMembers(set, true, arena);
+  const Members members = ListMembers(set, kNoWildcards, arena);
   const bool all = std::all_of(key.as_list().begin(), key.as_list().end(), [&](const Value& item) {
     return members.Has(item, item.as_string());
   });
   return all == (op == Operator::kIn);
 }
 
-bool ListIn(Operator op, const Value& key, const Value& value, base::Arena& arena) {
+bool ListIn(Operator op, const Value& key, const Value& value, base::Arena& arena,
+            PlainSides plain) {
   if (op == Operator::kIn || op == Operator::kNotIn) return ListInSet(op, key, value, arena);
   const Texts texts = TextsOf(key, arena);
   Members members;
   if (value.is_list()) {
-    members = ListMembers(value, false, arena);
+    members = ListMembers(value, plain, arena);
   } else if (value.is_string()) {
     if (texts.size() == 1 && texts[0] == value.as_string()) return !IsNegated(op);
-    if (!RangeMembers(value, members)) members = TextMembers(value, false, arena);
+    if (!RangeMembers(value, members)) members = TextMembers(value, plain, arena);
   } else if ((value.is_number() || value.is_bool()) &&
              (op == Operator::kAnyIn || op == Operator::kAnyNotIn)) {
-    members = ListMembers(doc::MakeList(arena, {&value, 1}), false, arena);
+    members = ListMembers(doc::MakeList(arena, {&value, 1}), plain, arena);
   }
   if (members.kind == Members::Kind::kNone) return false;
   std::size_t held = 0;
@@ -370,7 +370,8 @@ std::optional<Operator> ParseOperator(std::string_view name) {
   return std::nullopt;
 }
 
-bool Compare(Operator op, const Value& key, const Value& value, base::Arena& arena) {
+bool Compare(Operator op, const Value& key, const Value& value, base::Arena& arena,
+             PlainSides plain) {
   if (key.is_null() || (key.is_string() && !MayRead(key.as_string())) ||
       (value.is_string() && !MayRead(value.as_string())))
     return false;
@@ -387,7 +388,8 @@ bool Compare(Operator op, const Value& key, const Value& value, base::Arena& are
     case Operator::kAllNotIn: {
       if (key.is_map()) return false;
       const base::TemporaryMemory for_members(arena);
-      return key.is_list() ? ListIn(op, key, value, arena) : ScalarIn(op, key, value, arena);
+      return key.is_list() ? ListIn(op, key, value, arena, plain)
+                           : ScalarIn(op, key, value, arena, plain);
     }
     case Operator::kGreaterThan:
     case Operator::kGreaterThanOrEquals:

@@ -55,9 +55,16 @@ enum class Operator : std::uint8_t {
 // Nullopt: no operator has this name.
 std::optional<Operator> ParseOperator(std::string_view name);
 
+// Says in which sides of a set operator `*` and `?` are plain text instead of wildcards.
+struct PlainSides {
+  bool key = false;
+  bool value = false;
+};
+
 // `key OP value` of a condition.
 // The result means nothing if `arena.has_refused()` afterwards.
-bool Compare(Operator op, const doc::Value& key, const doc::Value& value, base::Arena& arena);
+bool Compare(Operator op, const doc::Value& key, const doc::Value& value, base::Arena& arena,
+             PlainSides plain = {});
 
 }  // namespace portcullis::pattern
 

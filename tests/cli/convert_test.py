@@ -1356,10 +1356,11 @@ class Convert(Scenario):
         self.convert(classic("p", "Deploymnet", validate=NAMED), status=2, says=["did you mean Deployment?"])
 
     def test_wildcards_in_the_values_of_an_object(self):
-        drops = {
-            "list": "request.object.spec.containers",
-            **deny("ALL", "AnyNotIn", "{{ element.securityContext.capabilities.drop || `[]` }}"),
-        }
+        def denying(key, operator):
+            dropped = "{{ element.securityContext.capabilities.drop || `[]` }}"
+            loop = {"list": "request.object.spec.containers", **deny(key, operator, dropped)}
+            return classic("p", validate={"foreach": [loop]})
+
         self.write(
             "pods.yaml",
             *(
@@ -1372,11 +1373,12 @@ class Convert(Scenario):
                 for name, drop in (("all", "ALL"), ("star", "*"), ("raw", "NET_RAW"))
             ),
         )
-        for flags, says, failing in (
-            ("", "--literal-values writes", ["raw"]),
-            ("--literal-values", "now a plain character", ["raw", "star"]),
+        for policy, flags, says, failing in (
+            (denying("ALL", "AnyNotIn"), "", "is plain text", ["raw", "star"]),
+            (denying("NET_RAW", "AnyIn"), "", "--literal-values writes", ["raw", "star"]),
+            (denying("NET_RAW", "AnyIn"), "--literal-values", "now a plain character", ["raw"]),
         ):
-            self.convert(classic("p", validate={"foreach": [drops]}), flags=flags, says=[says])
+            self.convert(policy, flags=flags, says=[says])
             self.assertEqual(self.failing("apply new.yaml -r pods.yaml"), failing)
         self.assertNotIn("matches(", self.read("new.yaml"))
 

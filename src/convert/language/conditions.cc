@@ -171,7 +171,8 @@ Expr Ordered(std::string_view op, const Case& key, const Case& value, bool only_
 // Translates the set operators of conditions, such as In, AnyIn and AllNotIn.
 class Membership {
  public:
-  Membership(Operator op, Job& job) : op_(op), job_(job) {}
+  Membership(Operator op, pattern::PlainSides plain, Job& job)
+      : op_(op), plain_(plain), job_(job) {}
 
   Expr Translate(const Case& key, const Case& value) const {
     if (key.is(Type::kMap) || value.state != State::kValue) return Bool(false);
@@ -205,8 +206,8 @@ class Membership {
   bool IsNegated() const { return op_ >= Operator::kNotIn; }
 
   // Returns true if wildcards in `item` take effect. `item` is `owner` itself, or an item of that
-  // list. Wildcards in a request's values are a loophole: the capability "*" counts as being in
-  // ["ALL"].
+  // list, and its side is not one of `plain_`. Under AnyIn, the verb "*" counts as being in
+  // ["delete"].
   bool IsPattern(const Case& item, const Case& owner) const {
     const auto has_wildcard = [](const Expr& e) {
       return e->op == Op::kString && base::HasWildcard(e->text);
@@ -225,8 +226,10 @@ class Membership {
     if (!list.is_constant()) {
       const Case item = ItemOf(list);
       const Expr same = Equal(TextOf(item), text);
-      const Expr fits_item = IsPattern(item, list) ? MatchesWildcard(text, item) : same;
-      const Expr fits_key = IsPattern(key, key) ? MatchesWildcard(TextOf(item), key) : same;
+      const Expr fits_item =
+          !plain_.value && IsPattern(item, list) ? MatchesWildcard(text, item) : same;
+      const Expr fits_key =
+          !plain_.key && IsPattern(key, key) ? MatchesWildcard(TextOf(item), key) : same;
       return Loop("exists", list.value, item.value, Or(fits_item, fits_key));
     }
     std::vector<std::string> texts;
@@ -239,7 +242,8 @@ class Membership {
           return item->op == Op::kInt;
         }))
       return In(key.value, list.value);
-    if (key.shape.is_plain || IsNumber(key) || key.is(Type::kBool) || !IsPattern(key, key))
+    if (plain_.key || key.shape.is_plain || IsNumber(key) || key.is(Type::kBool) ||
+        !IsPattern(key, key))
       return MatchesAnyWildcard(text, texts);
     std::erase_if(texts, [](const std::string& one) { return !base::HasWildcard(one); });
     return Or(MatchesAnyWildcard(text, texts),
@@ -280,7 +284,8 @@ class Membership {
     };
     if (value.is(Type::kList)) return signed_as_asked(HasAlike(value, key));
     if (!value.is(Type::kString)) return Bool(false);
-    const Expr matches = MatchesWildcard(TextOf(key), value);
+    const Expr matches =
+        plain_.value ? Equal(TextOf(key), value.value) : MatchesWildcard(TextOf(key), value);
     const Finder has = MembersOfText(value, true);
     if (!has) return And(matches, Bool(!IsNegated()));
     return signed_as_asked(Or(matches, has(key)));
@@ -329,20 +334,22 @@ class Membership {
   }
 
   Operator op_;
+  pattern::PlainSides plain_;
   Job& job_;
 };
 
 // Returns CEL that is true if the condition `key op value` holds.
-Expr Holds(Operator op, const Case& key, const Case& value, Job& job) {
+Expr Holds(Operator op, const Case& key, const Case& value, pattern::PlainSides plain, Job& job) {
   if (key.state != State::kValue || op == Operator::kNever) return Bool(false);
   if (key.is_constant() && (value.is_constant() || value.state == State::kNull)) {
     const doc::Value other =
         value.is_constant() ? *ConstantOf(value.value, job.arena()) : doc::Value();
-    return Bool(pattern::Compare(op, *ConstantOf(key.value, job.arena()), other, job.arena()));
+    return Bool(
+        pattern::Compare(op, *ConstantOf(key.value, job.arena()), other, job.arena(), plain));
   }
   if (key.is(Type::kBool) && value.is_constant()) {
-    return If(Equal(key.value, Bool(true)), Holds(op, Always(Bool(true))[0], value, job),
-              Holds(op, Always(Bool(false))[0], value, job));
+    return If(Equal(key.value, Bool(true)), Holds(op, Always(Bool(true))[0], value, plain, job),
+              Holds(op, Always(Bool(false))[0], value, plain, job));
   }
   const auto is_any_text = [](const Case& one) {
     return (one.is(Type::kString) || one.is(Type::kAny)) && !one.is_constant() &&
@@ -353,7 +360,7 @@ Expr Holds(Operator op, const Case& key, const Case& value, Job& job) {
     job.Differs(difference::kComputedTexts);
   if (op == Operator::kEquals) return Equals(key, value);
   if (op == Operator::kNotEquals) return Not(Equals(key, value));
-  if (op < Operator::kGreaterThan) return Membership(op, job).Translate(key, value);
+  if (op < Operator::kGreaterThan) return Membership(op, plain, job).Translate(key, value);
   constexpr std::string_view kOrders[] = {">", ">=", "<", "<="};
   const auto number =
       static_cast<std::size_t>(op) - static_cast<std::size_t>(Operator::kGreaterThan);
@@ -430,9 +437,11 @@ Verdict TranslateCondition(const doc::Value& condition, const Scope& scope) {
   const Cases key = side("key");
   const Cases value = side("value");
   if (scope.job().refusal()) return {};
+  const pattern::PlainSides plain = scope.PlainSidesOf(condition);
   return {Where(key,
                 [&](const Case& k) {
-                  return Where(value, [&](const Case& v) { return Holds(*op, k, v, scope.job()); });
+                  return Where(value,
+                               [&](const Case& v) { return Holds(*op, k, v, plain, scope.job()); });
                 }),
           Simplify(Or(WhenUnusable(key), WhenUnusable(value)))};
 }

@@ -141,6 +141,16 @@ Scope Scope::WithRequest(Request request) const {
   return out;
 }
 
+Scope Scope::ForDeny(const policy::kyverno::classic::TextOrigins& origins) const {
+  Scope out = *this;
+  out.origins_ = &origins;
+  return out;
+}
+
+pattern::PlainSides Scope::PlainSidesOf(const doc::Value& condition) const {
+  return origins_ == nullptr ? pattern::PlainSides() : origins_->PlainSidesOf(condition);
+}
+
 Scope Scope::WithPredicate(const Expr& map) const {
   Scope out = *this;
   out.predicate_ = map;

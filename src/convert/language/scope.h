@@ -14,6 +14,7 @@
 #include "base/error.h"
 #include "convert/language/cases.h"
 #include "convert/language/differences.h"
+#include "policy/kyverno/classic/text_origins.h"
 #include "schema/schema.h"
 
 namespace portcullis::convert {
@@ -127,6 +128,10 @@ class Scope {
   Scope WithElement(const Case& element, const Expr& index) const;
   // Adds the `context` of a rule, loop or target. An entry is translated when it is first used.
   Scope WithContext(const doc::Value& owner) const;
+  // Returns the scope for the conditions of a `deny`, in which the request's wildcards may be plain
+  // text.
+  Scope ForDeny(const policy::kyverno::classic::TextOrigins& origins) const;
+  pattern::PlainSides PlainSidesOf(const doc::Value& condition) const;
   // Adds the members of an attestation's predicate, which hide other variables of the same names.
   Scope WithPredicate(const Expr& map) const;
 
@@ -149,6 +154,7 @@ class Scope {
   std::map<std::string, std::function<Cases()>> names_;
   Expr predicate_;
   int loops_ = 0;
+  const policy::kyverno::classic::TextOrigins* origins_ = nullptr;  // It is borrowed.
 };
 
 bool HasVariables(const doc::Value& value);

@@ -18,6 +18,7 @@ namespace portcullis::convert {
 namespace {
 
 using doc::Value;
+using policy::kyverno::classic::TextOrigins;
 
 // Translates a message into CEL that joins its text with the value of each `{{ }}`, printed as a
 // string by Spliced(). Returns null if that is not possible. The policy is still converted then,
@@ -88,7 +89,7 @@ Check PatternCheck(const model::Check& owner, const Cases& subject, const Scope&
 }
 
 std::vector<Check> ChecksOn(const model::Check& owner, const Cases& subject, std::string_view text,
-                            const Scope& scope);
+                            const Scope& scope, const TextOrigins& origins);
 
 // Returns CEL that is true if a loop meets a failing element before one with an error. Returns null
 // if no element can have an error.
@@ -108,7 +109,8 @@ Expr EndsAtFailure(const Case& list, const Case& item, const Expr& applies,
 
 // Translates one entry of `foreach`. `text` is the rule's message.
 std::vector<Check> LoopChecks(const model::Check& owner, const Cases& subject,
-                              std::string_view text, const Scope& outer) {
+                              std::string_view text, const Scope& outer,
+                              const TextOrigins& origins) {
   const Value& loop = owner.value;
   const Cases value = outer.Query(loop.StringAt("list"));
   if (HasVariables(doc::FieldAt(loop, "list")))
@@ -123,7 +125,8 @@ std::vector<Check> LoopChecks(const model::Check& owner, const Cases& subject,
     if (is_scoped && !item.is(Type::kMap) && !item.is(Type::kAny))
       outer.job().Decline("elementScope is set for elements that are not maps",
                           "remove elementScope");
-    std::vector<Check> checks = ChecksOn(owner, is_scoped ? Cases{item} : subject, text, scope);
+    std::vector<Check> checks = ChecksOn(owner, is_scoped ? Cases{item} : subject, text, scope,
+                                         origins.WithElement(loop).WithContext(loop));
     const Expr fails_first = EndsAtFailure(list, item, applies, checks);
     for (Check& check : checks) {
       check.fails_first = fails_first;
@@ -149,11 +152,12 @@ std::vector<Check> LoopChecks(const model::Check& owner, const Cases& subject,
 }
 
 std::vector<Check> ChecksOn(const model::Check& owner, const Cases& subject, std::string_view text,
-                            const Scope& scope) {
+                            const Scope& scope, const TextOrigins& origins) {
   Check check;
   if (owner.deny) {
     const Job::Place place(scope.job(), "deny");
-    const Verdict verdict = TranslateConditions(owner.deny.value, "conditions", scope);
+    const Verdict verdict =
+        TranslateConditions(owner.deny.value, "conditions", scope.ForDeny(origins));
     check = {verdict.holds, verdict.error, DenialMessage(owner.deny.value, text, scope), {}};
   } else if (owner.is_pattern()) {
     check = PatternCheck(owner, subject, scope);
@@ -164,7 +168,8 @@ std::vector<Check> ChecksOn(const model::Check& owner, const Cases& subject, std
     std::vector<Check> out;
     for (const model::Check& loop : owner.loops) {
       const Job::Place place(scope.job(), loop.name());
-      for (Check& one : LoopChecks(loop, subject, text, scope)) out.push_back(std::move(one));
+      for (Check& one : LoopChecks(loop, subject, text, scope, origins))
+        out.push_back(std::move(one));
     }
     return out;
   }
@@ -188,12 +193,13 @@ Expr FailsFirst(const std::vector<Check>& checks) {
   return out;
 }
 
-std::vector<Check> ChecksOf(const model::Check& validate, const Scope& scope) {
+std::vector<Check> ChecksOf(const model::Rule& rule, const Scope& scope) {
+  const model::Check& validate = rule.validate;
   const Job::Place place(scope.job(), "validate");
   std::vector<Check> out;
   // Consecutive checks with the same message are merged into one validation.
-  for (Check& check :
-       ChecksOn(validate, scope.request().object, validate.value.StringAt("message"), scope)) {
+  for (Check& check : ChecksOn(validate, scope.request().object, validate.value.StringAt("message"),
+                               scope, TextOrigins().WithContext(rule.written))) {
     Check* last = out.empty() ? nullptr : &out.back();
     if (last != nullptr && last->text == check.text &&
         (last->message == nullptr

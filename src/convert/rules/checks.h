@@ -31,7 +31,7 @@ struct Check {
 Expr FailsFirst(const std::vector<Check>& checks);
 
 // Translates `pattern`, `anyPattern`, `deny` or `foreach` into checks (checks.cc).
-std::vector<Check> ChecksOf(const model::Check& validate, const Scope& scope);
+std::vector<Check> ChecksOf(const model::Rule& rule, const Scope& scope);
 
 // Translates `podSecurity` into checks (pod_security.cc).
 std::vector<Check> PodSecurityChecks(const doc::Value& settings, const Selection& selection,

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "analysis/analysis.h"
+#include "autogen/debugging.h"
 #include "convert/language/conditions.h"
 #include "convert/rules/authored_cel.h"
 #include "convert/rules/checks.h"
@@ -15,6 +16,7 @@
 #include "convert/tree/print.h"
 #include "convert/tree/simplify.h"
 #include "doc/accessors.h"
+#include "policy/kyverno/classic/debug_rules.h"
 
 namespace portcullis::convert {
 namespace {
@@ -23,7 +25,7 @@ using doc::Value;
 
 std::vector<Check> ChecksFor(const Rule& rule, const Scope& scope, View view) {
   const model::Check& validate = rule.decoded.validate;
-  if (!validate.pod_security) return ChecksOf(validate, scope);
+  if (!validate.pod_security) return ChecksOf(rule.decoded, scope);
   if (IsFalse(When(scope.request().object, State::kValue))) return {};
   return PodSecurityChecks(validate.pod_security.value, rule.selection, view, scope.job());
 }
@@ -184,6 +186,16 @@ class ValidateConverter {
            rule_.selection.Has("UPDATE") && !rule_.decoded.preconditions && !validate_.cel;
   }
 
+  // Returns CEL that is true if the request adds a debug container, and the rule checks those.
+  Expr AddsCheckedDebugContainer() const {
+    if (std::ranges::count(rule_.selection.resources, autogen::kDebugSubresource,
+                           &Resource::subresource) == 0 ||
+        !policy::kyverno::classic::ChecksDebugContainers(rule_.decoded))
+      return Bool(false);
+    return Equal(OrValue(Select(Name("request"), "subResource", true, Type::kString), Text("")),
+                 Text(autogen::kDebugSubresource));
+  }
+
   // Returns CEL that is true if the request updates an object that already violated the rule. If
   // possible, it rewrites `checks` to share their expressions with that test.
   Expr ViolatedBefore(const Applicability& when, std::vector<Check>& checks) const {
@@ -193,8 +205,8 @@ class ValidateConverter {
     const Expr updates = Equal(scope_.request().operation, Text("UPDATE"));
     ShareChecks(rule_.selection, updates, checks, before);
     const Expr selected = ApplicabilityOf(rule_, source_, old, View::kOldObject).selected();
-    const Expr violated =
-        Simplify(And({updates, Simplify(selected, when.selected()), FailsFirst(before)}));
+    const Expr violated = Simplify(And({updates, Not(AddsCheckedDebugContainer()),
+                                        Simplify(selected, when.selected()), FailsFirst(before)}));
     return IsFalse(violated) ? violated : Variable("violatedBefore", violated);
   }
 

@@ -3,13 +3,16 @@
 #include <algorithm>
 #include <charconv>
 #include <span>
+#include <string>
 #include <utility>
 #include <vector>
 
+#include "autogen/debugging.h"
 #include "base/shorten.h"
 #include "doc/expansion.h"
 #include "json/json.h"
 #include "pattern/matcher.h"
+#include "policy/kyverno/classic/debug_rules.h"
 #include "policy/kyverno/classic/loop.h"
 #include "policy/kyverno/classic/place.h"
 #include "policy/kyverno/classic/shown_checks.h"
@@ -54,6 +57,11 @@ bool IsWritten(const Template& message) {
 std::string_view Sentence(const Message& message, std::string_view text, RuleRun& run) {
   if (message.text.empty()) return run.Join({kFailed, text});
   return run.Join({kFailed, message.text, message.text.ends_with('.') ? " " : ". ", text});
+}
+
+// Tells the user what to change, in parentheses after the rule's own message.
+void AddAdvice(std::string_view advice, RuleRun& run, RuleResult& out) {
+  out.message = run.Join({out.message, " (", advice, ")"});
 }
 
 void TellMember(const Mismatch& mismatch, RuleRun& run, RuleResult& out) {
@@ -213,7 +221,8 @@ class DenyCheck final : public Check {
       : path_(std::move(path)), message_(message) {
     const Value* conditions = doc::Member(deny, "conditions");
     if (conditions != nullptr) {
-      conditions_ = Conditions::Compile(*conditions, Child(path_, "conditions"), compile.arena);
+      conditions_ = Conditions::Compile(*conditions, Child(path_, "conditions"), compile.arena,
+                                        &compile.origins);
     }
   }
 
@@ -228,6 +237,8 @@ class DenyCheck final : public Check {
     if (!answer.holds) return Passed(run);
     RuleResult out = RuleResult::Of(Outcome::kFail, {});
     Tell(run, answer, out);
+    if (answer.needs_plain_text)
+      AddAdvice("a * or ? in the request is no wildcard here: write the value out", run, out);
     out.rule_path = answer.decided.empty() ? std::string_view(path_) : answer.decided;
     if (run.request.explain_failures) {
       const Member member = MemberBehind(answer, run.context, run.resource(), run.arena());
@@ -284,7 +295,10 @@ class LoopCheck final : public Check {
       const Value* scope = doc::Member(loop.value, "elementScope");
       if (scope != nullptr && scope->is_bool()) entry.element_scope = scope->as_bool();
       entry.counts_from_element = loop.is_pattern();
+      TextOrigins outer = std::exchange(
+          compile.origins, compile.origins.WithElement(loop.value).WithContext(loop.value));
       entry.check = CompileCheck(loop, message, compile);
+      compile.origins = std::move(outer);
       if (entry.check != nullptr) entries_.push_back(std::move(entry));
     }
   }
@@ -292,12 +306,16 @@ class LoopCheck final : public Check {
   std::optional<RuleResult> Evaluate(RuleRun& run, const Value& subject) const override {
     std::size_t applied = 0;
     std::string_view error;
+    // A failed lookup is reported only if no element fails, which would deny whatever the
+    // failurePolicy. The text is a copy, because the loop frees the memory of each element.
+    std::string failed_lookup;
     for (const Entry& entry : entries_) {
       std::optional<RuleResult> decided;
       bool fits = true;
       LoopResult nothing;  // the first element that decides anything ends the loop
       const LoopEnd end = entry.loop.Run(run, &nothing, [&](const Element& element) {
-        // A precondition that cannot be evaluated concerns this element only.
+        if (element.has_failed_lookup && failed_lookup.empty()) failed_lookup = element.error;
+        // Any other precondition that cannot be evaluated concerns this element only.
         if (!element.error.empty()) return true;
         fits = element.value.is_map() || !entry.element_scope.value_or(false);
         decided = fits ? One(run, entry, element.value, subject) : NoMap(run, element.value);
@@ -321,13 +339,19 @@ class LoopCheck final : public Check {
       if (end.exhausted) {
         return RuleResult::Error(run.Join({"failed to evaluate foreach: ", end.error}));
       }
+      if (end.has_failed_lookup && failed_lookup.empty()) failed_lookup = end.error;
       // A list that is not there has no elements.
       if (!end.error.empty() && !end.missing && error.empty()) error = end.error;
     }
-    if (applied != 0) return RuleResult::Of(Outcome::kPass, "rule passed");
-    if (!error.empty()) {
+    if (applied == 0 && !error.empty()) {
       return RuleResult::Error(run.Join({"failed to evaluate list: ", error}));
     }
+    if (!failed_lookup.empty()) {
+      return RuleResult::Error(run.Join(
+          {"a lookup in foreach failed: ", failed_lookup,
+           "; create what the rule looks up, or read it through a variable with a default"}));
+    }
+    if (applied != 0) return RuleResult::Of(Outcome::kPass, "rule passed");
     return std::nullopt;
   }
 
@@ -375,8 +399,12 @@ class LoopCheck final : public Check {
 class ValidateBody final : public RuleBody {
  public:
   // `partial`: exceptions may excuse single controls.
-  ValidateBody(std::unique_ptr<const Check> check, bool allow_existing, bool partial)
-      : check_(std::move(check)), allow_existing_(allow_existing), partial_(partial) {}
+  ValidateBody(std::unique_ptr<const Check> check, const Value& written, bool allow_existing,
+               bool partial)
+      : check_(std::move(check)),
+        written_(written),
+        allow_existing_(allow_existing),
+        partial_(partial) {}
 
   bool takes_partial_exceptions() const override { return partial_; }
   bool is_pattern() const override { return check_->is_pattern(); }
@@ -385,8 +413,16 @@ class ValidateBody final : public RuleBody {
     std::optional<RuleResult> result = check_->Evaluate(run, run.request.request.object);
     if (!result) return;
     if (result->outcome == Outcome::kFail && FailedBefore(run)) {
-      result = RuleResult::Of(
-          Outcome::kSkip, "skipping the rule evaluation as pre-existing violations are allowed");
+      if (run.request.request.sub_resource == autogen::kDebugSubresource &&
+          ChecksDebugContainers(model::DecodeRule(written_))) {
+        AddAdvice(
+            "the Pod already violates this rule, so it takes no debug container: replace it "
+            "with a Pod that complies, or write a PolicyException",
+            run, *result);
+      } else {
+        result = RuleResult::Of(
+            Outcome::kSkip, "skipping the rule evaluation as pre-existing violations are allowed");
+      }
     }
     out.push_back(*result);
   }
@@ -411,6 +447,7 @@ class ValidateBody final : public RuleBody {
   }
 
   std::unique_ptr<const Check> check_;
+  Value written_;  // The rule is analysed only for the rare request that needs it.
   bool allow_existing_;
   bool partial_;
 };
@@ -472,10 +509,11 @@ std::unique_ptr<const RuleBody> CompileValidate(const model::Rule& rule, Compile
                        conditions == nullptr ? Value::Null() : *conditions, compile);
     allow_existing = false;
   } else {
+    compile.origins = TextOrigins().WithContext(rule.written);
     check = CompileCheck(validate, Template::Compile(message, {}, compile.arena), compile);
   }
   if (check == nullptr) return nullptr;
-  return std::make_unique<ValidateBody>(std::move(check), allow_existing,
+  return std::make_unique<ValidateBody>(std::move(check), rule.written, allow_existing,
                                         validate.form == Form::kPodSecurity);
 }
 

@@ -18,6 +18,7 @@
 #include "pattern/shared_patterns.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/classic/policy.h"
+#include "policy/kyverno/classic/text_origins.h"
 
 namespace portcullis::policy::kyverno::classic {
 
@@ -41,6 +42,7 @@ struct CompileContext {
   // What does not compile but is no reason to refuse the policy, because Kyverno stores it.
   base::ErrorList problems = {};
   std::span<const std::string_view> template_names = {};  // lives as long as the policy
+  TextOrigins origins = {};  // of the variables that the check being compiled can see
 
   // The `context` of the rule, of a loop or of a target, which stands at `path`.
   ContextEntries Entries(const doc::Value& holder, const std::string& path) {
