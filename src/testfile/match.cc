@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <unordered_map>
 #include <utility>
 
@@ -93,7 +94,11 @@ class Matcher {
     CheckPolicy();
     CheckRule();
     CheckFiles();
-    for (const Selected& selected : Select()) MatchSubject(selected);
+    const std::vector<Selected> all = Select();
+    for (const Selected& selected : all) {
+      if (IsKind(selected.any())) names_of_kind_.emplace(selected.any().name);
+    }
+    for (const Selected& selected : all) MatchSubject(selected);
     if (out_.rows.size() == first_ && !skipped_) {
       if (fact_ != nullptr && !fact_->problem.empty()) {
         AddNothing(fact_->problem);
@@ -332,17 +337,26 @@ class Matcher {
     return row;
   }
 
+  // Returns true if the expectation means an object of its own kind, and selects this one as well
+  // only because kinds are not compared.
+  bool IsBystander(const Subject& subject) const {
+    if (IsKind(subject)) return false;
+    return expectation_.resources.empty() ? !names_of_kind_.empty()
+                                          : names_of_kind_.contains(subject.name);
+  }
+
   void AddExcluded(const Subject& subject) {
     Row row = NewRow(expectation_.rule, subject.Key());
-    row.ok = true;
+    row.ok = row.expected != "fail" || IsBystander(subject);
     // Whoever expects `skip` does check something: the row fails once the policy matches.
-    row.vacuous = row.expected != "skip";
+    row.vacuous = row.ok && row.expected != "skip";
     row.actual = "skip";
     row.reason = "Excluded";
     row.message = "the policy does not apply to the resource";
+    if (!row.ok) row.message += "; correct the rule's name or what it matches, or expect skip";
     if (row.vacuous) {
       Note("policy " + expectation_.policy + " does not apply to " + subject.Key() +
-               ": the row passes whatever it expects",
+               ", so the row checks nothing",
            "");
     }
     out_.rows.push_back(std::move(row));
@@ -464,6 +478,7 @@ class Matcher {
   const SubjectIndex* index_;
   std::unordered_map<std::string, std::size_t> numbers_;  // of what is selected, by its key
   const PolicyFact* fact_ = nullptr;
+  std::set<std::string_view> names_of_kind_;  // of the selected objects that IsKind accepts
   bool skipped_ = false;
   base::ErrorList notes_;
   std::vector<std::string> names_;
