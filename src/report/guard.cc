@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <cstring>
+#include "doc/edit.h"
 #include "input/source_names.h"
 #include "report/output.h"
 #include "report/test_report.h"
@@ -82,13 +83,14 @@ class GuardedWriter final : public Writer {
 
   void Add(const ResourceResults& results) override {
     const bool is_secret = results.resource.kind == "Secret";
-    if (inner_->Escapes() && mask_.empty() && !is_secret && !input::HasClones())
-      return inner_->Add(results);
+    const bool may_have_secrets =
+        !mask_.empty() || is_secret || results.patched || !results.produced.empty();
+    if (inner_->Escapes() && !may_have_secrets && !input::HasClones()) return inner_->Add(results);
     ResourceResults out = results;
     ShowUrls({&out.file});
     for (Result& result : out.results)
       ShowUrls({&result.place.file, &result.policy_place.file, &result.rendered});
-    if (!mask_.empty() || is_secret || !out.produced.empty()) Mask(out);
+    if (may_have_secrets) Mask(out);
     if (!inner_->Escapes()) MakePrintable(out);
     inner_->Add(out);
     arena_.Reset();
@@ -127,9 +129,27 @@ class GuardedWriter final : public Writer {
       mask_.MaskMember(kind, change.path, &change.after);
     }
     if (inner_->GivesObjects()) return;
-    for (Produced& produced : out.produced) {
-      produced.object = mask_.MaskObject(produced.object, arena_);
+    const auto masked = [this](const doc::Value& object) {
+      return WithMaskedTexts(mask_.MaskObject(object, arena_));
+    };
+    if (out.patched && inner_->Escapes()) out.object = masked(out.object);
+    for (Produced& produced : out.produced) produced.object = masked(produced.object);
+  }
+
+  // Masks the values of Secrets that a policy has copied into other fields or objects.
+  doc::Value WithMaskedTexts(const doc::Value& value) {
+    if (mask_.empty()) return value;
+    if (value.is_string())
+      return doc::MakeString(arena_, mask_.Masked(std::string(value.as_string())));
+    if (value.is_list()) {
+      doc::ListBuilder items;
+      for (const doc::Value& item : value.as_list()) items.Add(WithMaskedTexts(item));
+      return items.Build(arena_);
     }
+    if (!value.is_map()) return value;
+    std::vector<doc::MapEntry> entries(value.as_map().begin(), value.as_map().end());
+    for (doc::MapEntry& entry : entries) entry.value = WithMaskedTexts(entry.value);
+    return doc::MakeMap(arena_, entries);
   }
 
   // Of a line with a Secret, or one that may hold a value of it, only the member itself is shown.

@@ -158,7 +158,6 @@ class ResourceMachineWriter : public FileWriter {
     arena_.Reset();
   }
 
-  bool GivesObjects() const override { return true; }
   bool Escapes() const override { return true; }
 
   void Finish(const Summary& summary) override {

@@ -92,7 +92,7 @@ Outcome RunApply(const CaseRun& run, const std::string& format, base::Arena& are
   }
   command.insert(command.end(), {"--operation", run.Word("operation", "CREATE")});
   command.push_back("--defaulting=" + run.Word("defaulting", "off"));
-  command.insert(command.end(), {"-o", format});
+  command.insert(command.end(), {"-o", format, "--show-secrets"});
 
   const Finished finished = Execute(command, run.dir, Seconds(run));
   if (!WasRun(finished, run, outcome)) return outcome;

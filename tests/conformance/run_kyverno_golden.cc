@@ -185,7 +185,8 @@ class Golden {
     std::vector<std::string> arguments;
     if (given.empty() || given.front() != "apply") arguments.emplace_back("apply");
     for (const std::string& argument : given) arguments.push_back(argument);
-    for (const char* option : {"--defaulting=off", "-o", "json"}) arguments.emplace_back(option);
+    for (const char* option : {"--defaulting=off", "--show-secrets", "-o", "json"})
+      arguments.emplace_back(option);
     std::vector<Value> inputs;
     for (std::size_t i = 1; i < arguments.size(); ++i) {
       if (arguments[i - 1] != "-r") continue;

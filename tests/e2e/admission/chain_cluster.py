@@ -109,9 +109,8 @@ def offline(site, policies, requests):
     created = {request["uid"]: request["object"] for request in requests if request["operation"] == "CREATE"}
     out = {}
     if created:
-        report = json.loads(
-            run([stage.BINARY, "apply", *given, "-r", write(site, "objects.yaml", created.values()), "-o", "json"])[1]
-        )
+        objects = write(site, "objects.yaml", created.values())
+        report = json.loads(run([stage.BINARY, "apply", *given, "-r", objects, "-o", "json", "--show-secrets"])[1])
         out = {
             name: marks(o)
             for name, o in (created | {one["resource"]["name"]: one["object"] for one in report["patched"]}).items()

@@ -185,6 +185,7 @@ def library(cluster, folder):
             "json",
             "--validate=off",
             "--no-config",
+            "--show-secrets",
         ]
         report = json.loads(
             subprocess.run(
