@@ -124,7 +124,7 @@ class Warnings(Scenario):
             ),
             ('"Team" of excludeNamespaces', {"excludeNamespaces": ["Team"]}, {"excludeNamespaces": ["team"]}),
             ('"admin" of excludeRoles', {"excludeRoles": ["admin"]}, {"excludeRoles": ["a:admin", "*"]}),
-            ('"secrets@a" of parameters', {"parameters": ["secrets@a"]}, {"parameters": ["secrets"]}),
+            ('"secrets@a" of parameters', {"parameters": ["secrets@a"]}, {"parameters": ["configmaps"]}),
             (
                 "allowHTTPInNamespacedPolicies",
                 {"allowHTTPInNamespacedPolicies": True},

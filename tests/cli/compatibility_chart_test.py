@@ -61,6 +61,8 @@ def test_values_of_the_first_release(helm):
             "portcullis",
             "-f",
             "tests/data/compatibility/chart-values.yaml",
+            # These values look up Secrets, for which docs/upgrading.md has a step.
+            "--set=acceptSecretExposure=true",
         ],
         cwd=stage.ROOT,
         check=True,

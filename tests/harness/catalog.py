@@ -40,6 +40,7 @@ EXTRA = {
     "publish_test",
     "render_cache_test",
     "repository_graph_test",
+    "secret_exposure_test",
     "unchecked_inputs_test",
 }
 # These run several programs of the group `ctest` as one test.

@@ -170,6 +170,7 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- else if .Values.clientName }}
 {{- fail "clientName authenticates nobody without clientCA: set clientCA, or unset clientName" }}
 {{- end }}
+{{- include "portcullis.refuseSecretExposure" . }}
 {{- range $flag, $list := dict
   "look-up" .Values.lookUp
   "exclude-namespaces" (include "portcullis.excludedNamespaces" . | fromJsonArray)

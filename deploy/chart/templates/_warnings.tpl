@@ -45,6 +45,7 @@ Deployment has them as an annotation too.
   (list "kyvernoSettings" (not .Values.kyvernoCompat) "kyvernoCompat is false. To finish a migration and keep its exemptions, set kyvernoCompat=true and predictKyverno=false")
   (list "predictKyverno" (not .Values.kyvernoCompat) "kyvernoCompat is false")
   (list "selfServiceExceptions" (has "*" (.Values.exceptionNamespaces | default list)) "exceptionNamespaces lets the exceptions of every namespace apply everywhere")
+  (list "acceptSecretExposure" (not (include "portcullis.secretLookUps" .)) "no value lets the webhook look up Secrets")
   (list "allowKMS" (eq (toString (.Values.registry).enabled) "false") "registry.enabled is false")
   (list "allowHTTPInNamespacedPolicies" (not (or .Values.allowHTTP (include "portcullis.hasArgument" (list . "allow-http")))) "allowHTTP names no host")
   (list "networkPolicy.ingressFrom" .Values.hostNetwork "a NetworkPolicy does not apply to Pods with hostNetwork")

@@ -15,6 +15,7 @@
 #include "cli/commands/commands.h"
 #include "cli/commands/migrate_findings.h"
 #include "cli/commands/migration_site.h"
+#include "controllers/requirements/secret_exposure.h"
 #include "doc/accessors.h"
 #include "doc/literals.h"
 #include "migrate/chart_admission.h"
@@ -29,6 +30,7 @@
 #include "migrate/scripts.h"
 #include "migrate/sleeping_findings.h"
 #include "migrate/stages.h"
+#include "patch/json_patch.h"
 #include "pipeline/cluster/compare_reports.h"
 #include "policy/kyverno/crds/outdated.h"
 #include "project/render/render.h"
@@ -48,6 +50,7 @@ class MigrationPlanner {
     values_ = migrate::ChooseValues(survey_, args_.migrate.image, arena_, findings_);
     const base::Result<void> surveyed = SurveyInstallation();
     Check(surveyed);
+    CheckSecretExposure();
     Check(CheckChart());
     Check(migrate::FindSettingDifferences(survey_, findings_));
     Check(migrate::FindWebhookParameters(survey_, findings_));
@@ -99,6 +102,15 @@ class MigrationPlanner {
     return {};
   }
 
+  void CheckSecretExposure() {
+    const doc::Value own =
+        survey_.own_values.is_map() ? survey_.own_values : doc::Value::EmptyMap();
+    if (controllers::ExposesSecrets(patch::ApplyMergePatch(arena_, values_.values, own)))
+      findings_.Attention("secrets-exposed", "Values",
+                          std::string(controllers::kSecretExposureAdvice) +
+                              ". Put your choice into my-values.yaml before the first step");
+  }
+
   // Checks that the cluster's policies admit the objects of Portcullis's chart. It renders the
   // stage `enforce`, which has every object that is created while Kyverno still enforces policies.
   base::Result<void> CheckChart() {
@@ -112,6 +124,8 @@ class MigrationPlanner {
     if (std::error_code error;
         !args_.migrate.directory.empty() && std::filesystem::exists(own, error))
       options.flags = {"--values=" + own};
+    // CheckSecretExposure reports that refusal, so it need not keep the objects from being checked.
+    options.flags.push_back("--set=" + std::string(controllers::kAcceptSecretExposure) + "=true");
     const auto rendered = project::RenderChart(args_.migrate.chart, options);
     if (!rendered.ok()) {
       findings_.Note("chart-unchecked", "Chart",

@@ -13,6 +13,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
 #include "base/join.h"
+#include "controllers/requirements/secret_exposure.h"
 #include "doc/accessors.h"
 #include "doc/edit.h"
 #include "signature/kms_address.h"
@@ -325,6 +326,7 @@ base::Result<ValuesFile::Written> ValuesFile::Write() {
                            ". It is only a comment in the values: read its risk there, and add it "
                            "if you accept that");
   }
+  if (ExposesSecrets(*values)) out.warnings.emplace_back(kSecretExposureAdvice);
   for (const auto& [entry, policies] : entry_readers_) {
     if (!entries_.contains(entry))
       unknown_["it reads the GlobalContextEntry " + entry + "; pass that with the policies"] =

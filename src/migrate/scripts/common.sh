@@ -66,9 +66,20 @@ probe_portcullis() {
   fi
 }
 
-deploy() {
+# with_values COMMAND...: runs the command with the plan's values, and then the user's own.
+with_values() {
+  local command=$1
+  shift
   if [[ -f $dir/my-values.yaml ]]; then set -- "$@" --values "$dir/my-values.yaml"; fi
-  helm upgrade --install portcullis "$chart" --namespace "$namespace" --create-namespace --values "$dir/values.yaml" "$@"
+  "$command" --values "$dir/values.yaml" "$@"
+}
+install_chart() { helm upgrade --install portcullis "$chart" --namespace "$namespace" --create-namespace "$@"; }
+deploy() { with_values install_chart "$@"; }
+
+# Stops the script if the chart refuses these values. A script calls it before its first change, so that it does not stop halfway.
+require_chart() {
+  helm template portcullis "$chart" --namespace "$namespace" --kube-version 1.30.0 "$@" > /dev/null ||
+    fail "nothing was changed, because the chart refuses the values"
 }
 
 switch_webhooks_on() { kubectl --namespace "$namespace" annotate leases --field-selector metadata.name=portcullis portcullis/webhooks-; }

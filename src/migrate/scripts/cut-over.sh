@@ -7,6 +7,7 @@ source "$dir/common.sh"
 
 require_no_sync
 require_helm "commit the values of $dir/stage-2-enforce.yaml instead, and run stop-kyverno.sh"
+with_values require_chart --values "$dir/controllers.yaml" --set observe=false
 switch_webhooks_on # an interrupted rollback may have left them off
 require enforce
 if ! has_controllers; then

@@ -7,6 +7,7 @@ source "$dir/common.sh"
 
 require_helm "commit the values of $dir/stage-1-observe.yaml instead"
 require observe
+with_values require_chart --set observe=true
 back_up
 remove_guard
 # shellcheck disable=SC2119 # Only a rollback has flags for Helm.

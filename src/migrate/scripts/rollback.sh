@@ -66,6 +66,7 @@ helm_flags=()
 if is_in_git; then
   kubectl delete validatingadmissionpolicybindings,validatingadmissionpolicies portcullis-migration --ignore-not-found
 else
+  with_values require_chart --set observe=true
   remove_guard
   # Server-side apply fails if somebody else owns a field of the chart, for example after `kubectl scale`. Helm 3 lacks that method, and
   # Helm 4 refuses the flag for a release that it applies client-side. Never pass --force or --force-replace, which empty the journal.

@@ -39,6 +39,8 @@ needs_kyverno=no
 if [[ $flags == *--update-requests-from=* || $flags != *"--kyverno-config=$namespace/portcullis-settings"* ]]; then
   needs_kyverno=yes
   require_helm "first commit the values of $dir/stage-4-without-kyverno.yaml"
+  values=$(helm get values portcullis --namespace "$namespace" --output yaml)
+  require_chart --values - <<< "$values"
 fi
 back_up
 if [[ -n $synchronizer ]]; then kubectl apply --filename "$dir/keep-policies.yaml"; fi

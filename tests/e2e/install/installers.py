@@ -39,6 +39,7 @@ MOST_OBJECTS = SMALL | {
     "grafanaDashboard": {"enabled": True},
     "userRoles": True,
     "lookUp": ["configmaps", "secrets@default"],
+    "acceptSecretExposure": True,
 }
 # It does not synchronize, so only the journal can make it run late.
 GENERATE = {

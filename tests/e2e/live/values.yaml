@@ -4,6 +4,7 @@ replicas: 1
 autoscaling: {enabled: false}
 extraArgs: [--log-format=text]
 exceptionNamespaces: ["*"]
+acceptSecretExposure: true
 lookUp: [configmaps, secrets, pods, services, serviceaccounts, nodes, namespaces, apps/deployments, networking.k8s.io/ingresses]
 parameters: [rules.example.com/nameconstraints] # two suites grant nothing, but expect no condition beside Ready
 userRoles: true

@@ -610,9 +610,13 @@ def test_lookups():
         document,
     )
     check("and nothing that a tenant asks for", list(found(document, "lookup-refused")) == ["Policy nodes"], document)
-    check("the service is allowed", "--allow-http=inventory.tools.svc:8443" in rendered("values.yaml"))
+    check("the user decides who may see Secrets", list(found(document, "secrets-exposed")) == ["Values"], document)
+    accepted = {"acceptSecretExposure": True}
+    decided = with_own_values(accepted)
+    check("the decision ends the finding", not found(decided, "secrets-exposed"), decided)
+    check("the service is allowed", "--allow-http=inventory.tools.svc:8443" in decided["flags"])
     put(looking_up("volumes", "/api/v1/persistentvolumes"))
-    document = with_own_values({"lookUp": [*document["values"]["lookUp"], "nodes"]})
+    document = with_own_values(accepted | {"lookUp": [*document["values"]["lookUp"], "nodes"]})
     check(
         "a lookup is allowed as advised, and no other",
         list(found(document, "lookup-refused")) == ["ClusterPolicy volumes"] and not found(document, "values-replaced"),

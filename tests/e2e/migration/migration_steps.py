@@ -87,9 +87,20 @@ def keeps_pods_while_webhooks_stay(script, engine, deployment):
     check("and leaves the Pods alone", site.get(deployment).get("spec") == before, site.get(deployment))
 
 
+def stops_before_exposing_secrets(script):
+    """The script gets no further than the chart's refusal, so it writes nothing."""
+    (plan / "my-values.yaml").write_text("parameters: [secrets]")
+    status, text, _ = runner.script(script, MIGRATE_ACCEPT_NEW_VALUES="yes")
+    (plan / "my-values.yaml").unlink()
+    check(f"{script} explains the refusal", status != 0 and "acceptSecretExposure" in text, text[-2500:])
+    writes = re.findall(r"^\+ (?:kubectl|helm) .* (?:annotate|apply|delete|patch|scale|upgrade) .*", text, re.M)
+    check("before it has changed anything", "nothing was changed" in text and not writes, text[-2500:])
+
+
 def test_gates():
     runner.is_refused("cut-over.sh", "run observe.sh")
     runner.is_refused("uninstall.sh", "is not scaled to 0")
+    stops_before_exposing_secrets("observe.sh")
     status, text, state = runner.script("observe.sh")
     check(
         "a sleeping policy does not keep Portcullis from observing",
@@ -125,6 +136,7 @@ def test_gates():
     (plan / "my-values.yaml").write_text("exceptionNamespaces: [other]")
     runner.is_refused("cut-over.sh", "replaces the planned list exceptionNamespaces")
     (plan / "my-values.yaml").unlink()
+    stops_before_exposing_secrets("cut-over.sh")
     runner.is_refused("cut-over.sh", "cannot reach Portcullis", MIGRATE_SKIP_PROBE="no")
     runner.simulation.stuck = {"portcullis"}
     runner.is_refused("cut-over.sh", "is not rolled out")
@@ -147,6 +159,7 @@ def test_gates():
     before = admission_container()
     runner.is_refused("rollback.sh", "random values or times in Secret default/password")
     check("and has changed nothing", site.get(KYVERNO.deployment("admission"))["spec"]["replicas"] == 0)
+    stops_before_exposing_secrets("rollback.sh")
     runner.simulation.stuck = {"kyverno-admission-controller"}
     runner.is_refused("rollback.sh", "no available Pod", MIGRATE_ACCEPT_NEW_VALUES="yes")
     trust = "--backgroundServiceAccountName=system:serviceaccount:gate:portcullis-controllers"
@@ -169,7 +182,7 @@ def test_gates():
     site.put(thing("MutatingWebhookConfiguration", "portcullis", version=stage.ADM))
     controllers = thing("Deployment", "portcullis-controllers", "gate", "apps/v1")
     keeps_pods_while_webhooks_stay("rollback.sh", "Portcullis", controllers)
-    runner.write_tool("helm", "exit 1")
+    runner.write_tool("helm", '[[ " $* " == *" template "* ]]')  # It only renders.
     unreadable = runner.write_tool(
         "unreadable", f'[[ $1 == triggers ]] || exec {shlex.quote(str(stage.BINARY))} "$@"\nexit 2'
     )
