@@ -7,6 +7,7 @@
 #include "analysis/effects.h"
 #include "autogen/classic.h"
 #include "autogen/controllers.h"
+#include "autogen/debugging.h"
 #include "autogen/skips.h"
 #include "base/text.h"
 #include "doc/edit.h"
@@ -18,8 +19,10 @@
 #include "model/field_names.h"
 #include "model/policy.h"
 #include "pattern/anchor.h"
+#include "policy/kyverno/classic/debug_rules.h"
 #include "policy/kyverno/classic/match.h"
 #include "policy/kyverno/classic/mutate.h"
+#include "policy/kyverno/common/ttl.h"
 #include "variables/scan.h"
 #include "world/policy_reads.h"
 
@@ -312,6 +315,7 @@ class FactWriter {
     }
     doc::ListBuilder fields;
     AddFields(rule.spec, "", rule.family == Family::kKyvernoClassic, fields);
+    const auto ttl = policy::kyverno::ReadTimeToLive(rule.document, 0);
     const bool is_rewritten = rule.family == Family::kKyvernoCel && !one.controllers.empty();
     return Map({
         {"subject", Text(one.subject)},
@@ -336,6 +340,8 @@ class FactWriter {
                          {"needsOptIn", Value::Bool(false)},
                          {"mutatesTemplates", Value::Bool(one.mutates_templates)}})},
         {"generation", Generation(rule)},
+        {"hasUnreadableTtl", Value::Bool(ttl && ttl->is_meant_to_end)},
+        {"checksDebugging", Value::Bool(ChecksDebugging(rule))},
         {"fields", fields.Build(arena_)},
         {"reads", Reads(rule)},
         {"writes", Writes(rule)},
@@ -417,6 +423,13 @@ class FactWriter {
                 {"existing", is_on("generateExisting")},
                 {"deletesSometimes", Value::Bool(depends(match::Operation::kDelete) ||
                                                  depends(match::Operation::kUpdate))}});
+  }
+
+  bool ChecksDebugging(const Rule& rule) {
+    if (rule.family == Family::kKyvernoClassic)
+      return policy::kyverno::classic::ChecksDebugContainers(model::DecodeRule(rule.spec));
+    return autogen::ConstraintsWithDebugging(rule.document.StringAt("kind"), rule.spec, arena_)
+        .has_value();
   }
 
   Value Reads(const Rule& rule) {

@@ -310,6 +310,17 @@ FOLLOWED = {
         [mutating("p", LABEL, matchConstraints=AUTOSCALERS | more)] for more in ({"matchPolicy": "Exact"}, {})
     ],
     "deleting-exception-lists": [[with_spec(OLD_PODS, images=["a"])], [OLD_PODS]],
+    "emptied-cleanup-lists": [
+        [
+            obj(
+                "kyverno.io/v2",
+                "ClusterCleanupPolicy",
+                "p",
+                spec={"schedule": "0 3 * * *", "match": {"any": [{"resources": {"kinds": ["Pod"]} | more}]}},
+            )
+        ]
+        for more in ({"namespaces": []}, {})
+    ],
     "exception-operations": [
         [PINNED, classic_exception(match={"any": [{"resources": IN_SHOP | more}]})]
         for more in ({"operations": ["CREATE"]}, {})

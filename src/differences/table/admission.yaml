@@ -583,3 +583,23 @@
   level: attention
   policy: rule.family == 'classic' && rule.kinds.exists(k, k.matches('(^|/)(Scale|Eviction|TokenRequest|(Pod|Node|Service)[A-Za-z]+Options)$'))
   request: m.request.operation == 'INSTALL' && m.request.object == rule.document && said.contains('unable to convert GVK')
+- id: debugging-violating-pods
+  about: "`kubectl debug` on a Pod that already violates a classic rule"
+  peer: Kyverno tolerates the existing violation, and so admits any debug container, even a privileged one
+  what: If a Pod already violates an enforced rule that has `podSecurity` or reads `ephemeralContainers`, Portcullis [denies every debug container](policies.md#what-a-rule-for-pods-does-not-see) for that Pod
+  reason: An old violation must not excuse a new container
+  advice: Repair the workloads that `portcullis scan` lists, or write exceptions for them
+  directions: [denies-more]
+  policy: >-
+    rule.family == 'classic' && rule.type == 'validate' && rule.checksDebugging && rule.resources.exists(r, r in ['pods', '*']) &&
+    !has(rule.spec.preconditions) && !has(rule.spec.validate.cel) && rule.spec.validate.?allowExistingViolations.orValue(true) != false
+  request: m.request.?subresource.orValue('') == 'ephemeralcontainers'
+- id: cel-policies-see-debugging
+  about: A CEL policy for `pods` that reads `ephemeralContainers`
+  peer: Kyverno never shows that request to the policy, and so admits any debug container
+  what: If a ValidatingPolicy or ImageValidatingPolicy matches updates of Pods and reads `ephemeralContainers`, Portcullis [also applies it to `kubectl debug`](policies.md#what-a-rule-for-pods-does-not-see), unless it demands what no debug container can have
+  reason: No other request can add such a container, so the policy would not check what it says
+  advice: Give your debug containers a profile that complies, as with `kubectl debug --profile restricted`
+  directions: [denies-more, other-message]
+  policy: rule.family == 'cel' && rule.checksDebugging
+  request: m.request.?subresource.orValue('') == 'ephemeralcontainers'

@@ -151,3 +151,11 @@
   what: With a wildcard in `--test-case-selector resource=`, Portcullis selects the resources that match it
   reason: The value is a pattern
   directions: [other-message]
+- id: expected-failures
+  about: A test that expects `fail` of a rule that does not apply
+  peer: In Kyverno's CLI, such a case passes
+  what: If a test expects `fail`, and the rule does not apply to the resource, the case fails in Portcullis
+  reason: The test would go on passing after the rule was switched off or renamed
+  advice: Correct the rule's name or what it matches, or expect `skip`
+  directions: [other-message]
+  scope: offline

@@ -215,3 +215,14 @@
   what: In Portcullis, `time_now` gives the time in UTC
   reason: Results should not depend on the machine
   directions: [other-object, other-message]
+- id: wildcards-in-requests
+  about: A `*` or `?` in the request, under `deny` with `AnyNotIn` or `AllNotIn`
+  peer: Kyverno takes it for a wildcard, so a Pod that drops the capability `*` counts as dropping `ALL`
+  what: Under `deny` with `AnyNotIn` or `AllNotIn`, a `*` or `?` from the request is [plain text](classic-policies.md#wildcards-in-the-request) in Portcullis
+  reason: Otherwise a user could write `*` to be on any list of allowed values
+  advice: Add the wildcard values that you allow, such as the host `*.example.com`, to the rule's list
+  directions: [denies-more, other-message]
+  policy: >-
+    rule.family == 'classic' && rule.fields.exists(f, f.key == 'operator' && f.path.contains('deny/conditions') &&
+    type(f.value) == string && f.value.lowerAscii() in ['anynotin', 'allnotin'])
+  request: said.contains('is no wildcard here')

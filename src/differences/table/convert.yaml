@@ -8,7 +8,7 @@
   scope: conversion
 - id: convert-lookups
   about: Lookups
-  what: A lookup of another object is made only if the new policy needs its result
+  what: A lookup of another object is made only if the new policy needs its result. If a precondition of a `foreach` calls a service that answers with an error, the new policy skips the element, where the classic rule ends in an error
   reason: So a failing lookup no longer denies a request that could be judged without it
   directions: [admits-more]
   scope: conversion
@@ -47,8 +47,8 @@
   directions: [other-message]
 - id: convert-pod-releases
   about: Native mutations
-  what: The native policy does not mutate a Pod in an update that changes only the Pod's finalizers or owners
-  reason: If it changed the Pod's spec in such an update, the API server would reject the request
+  what: The native policy does not mutate a Pod in an update that changes only the Pod's finalizers or owners. If it changes only the spec, it skips every update that leaves the spec alone, even where the classic rule ends in an error. If it also changes metadata, it changes the spec in such an update, which the API server may then reject, so match only CREATE
+  reason: A native policy makes all of its changes or none
   directions: [other-object]
 - id: convert-order
   about: The order of lists
@@ -100,7 +100,7 @@
   directions: [denies-more, other-object]
 - id: convert-wildcard-values
   about: A loophole of `AnyIn` and its relatives
-  what: Classic operators such as `AnyIn` treat a `*` in the checked object as a wildcard, so a Pod that drops the capability `*` counts as dropping `ALL`. The new policy does the same, and `--literal-values` writes a plain comparison instead
+  what: Classic operators such as `AnyIn` treat a `*` in the checked object as a wildcard, so a Role with the verb `*` counts as having `delete`, and a value `*` counts as being on any list. The new policy does the same, and `--literal-values` writes a plain comparison instead
   reason: Without that flag, the new policy uses a regular expression to copy the classic behaviour
   directions: [other-message]
 - id: convert-literal-values

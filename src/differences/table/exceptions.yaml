@@ -163,3 +163,23 @@
   level: attention
   policy: rule.type == 'exception' && !(rule.spec.?evaluationMode.orValue('') in ['', 'Kubernetes'])
   request: m.request.operation != 'INSTALL'
+- id: untrusted-exceptions-stop-deletions
+  about: An exception for a DeletingPolicy while no namespace is trusted
+  peer: Kyverno ignores the exception while exceptions are switched off, and deletes the object
+  what: While no namespace is trusted for exceptions and self-service is off, an exception that names a DeletingPolicy [stops that policy](reference/evaluation/exceptions.md#which-exceptions-are-trusted) with an error
+  reason: The exception may be meant to keep an object, and a deletion cannot be undone
+  advice: List the exception's namespace in the chart value `exceptionNamespaces`, or delete the exception
+  directions: [other-object]
+  policy: >-
+    rule.type == 'delete' && rule.family == 'cel' && rules.exists(e, e.type == 'exception' && rule.subject in e.exempts)
+- id: forbidden-updates
+  about: An update that fails the validation of an exception
+  peer: Kyverno's API specifies the reason `Invalid` for every request
+  what: If an exception's validation has no valid `reason`, Portcullis denies an update with the reason `Forbidden`
+  reason: "`kubectl apply --force` answers `Invalid` by deleting the object"
+  advice: "Write `reason: Invalid` if a client depends on the status 422"
+  directions: [other-message]
+  level: attention
+  policy: >-
+    rule.type == 'exception' && rule.spec.?validations.orValue([]).exists(v,
+    !(v.?reason.orValue('') in ['Unauthorized', 'Forbidden', 'Invalid', 'RequestEntityTooLarge']))

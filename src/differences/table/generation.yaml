@@ -323,3 +323,35 @@
   reason: Installing a CRD must not turn a policy against other objects
   advice: Name the group, as in `velero.io/v1/Backup`
   directions: [other-object]
+- id: emptied-cleanup-lists
+  about: An empty list of namespaces or names in a cleanup policy
+  peer: Kyverno takes the empty list for no limit, and deletes in every namespace or under every name
+  what: "If a filter in a cleanup policy's `match` has `namespaces: []` or `names: []`, it matches nothing in Portcullis"
+  reason: A template that renders an empty list must not delete in the whole cluster
+  advice: Remove the key if you mean all namespaces or names
+  directions: [other-object]
+  level: attention
+  policy: >-
+    rule.type == 'delete' && rule.family == 'classic' && has(rule.spec.match) &&
+    ([rule.spec.match] + rule.spec.match.?any.orValue([]) + rule.spec.match.?all.orValue([])).exists(f,
+    ['namespaces', 'names'].exists(k, k in f.?resources.orValue({}) && (f.resources[k] == null || f.resources[k] == [])))
+- id: whole-ttl
+  about: A TTL label such as `2.0d` or `6M`
+  peer: Kyverno skips what it does not know, so `2.0d` deletes the object at once, and `6M` after six minutes
+  what: If Portcullis cannot [read a TTL label as a whole](reference/controller-reference/cleanup.md#ttl-labels), it deletes nothing. An exception whose unreadable label has a digit counts as expired
+  reason: A misread duration deletes an object early
+  advice: Write whole numbers with units, as in `48h` or `180d`
+  directions: [other-object, denies-more]
+  policy: >-
+    rule.hasUnreadableTtl || rule.type != 'exception' && rule.constants.exists(c, c == 'cleanup.kyverno.io/ttl') ||
+    rule.writes.exists(w, w.path.endsWith('cleanup.kyverno.io~1ttl'))
+- id: failed-calls-delete-nothing
+  about: A failed call in a policy that deletes
+  peer: Kyverno takes the error page or the `default` for the answer, and can delete every object
+  what: In a DeletingPolicy that does not read `statusCode`, a response without a 2xx status or without JSON is an error. In a cleanup policy, a `default` replaces only a 404. In both cases the object [is not deleted](reference/controller-reference/cleanup.md#failed-calls)
+  reason: The outage of a service says nothing about the object
+  advice: If another status is an answer for you, test `statusCode` in a DeletingPolicy
+  directions: [other-object]
+  policy: >-
+    rule.type == 'delete' && (rule.family == 'cel' ? rule.http :
+    rule.fields.exists(f, f.key == 'default') && rule.fields.exists(f, f.key in ['apiCall', 'globalReference']))

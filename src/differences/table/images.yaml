@@ -130,3 +130,13 @@
   reason: Logins would be sent unencrypted
   advice: Pass `--allow-insecure-registry`, or set `allowInsecureRegistry` in the policy
   directions: [denies-more]
+- id: image-spellings
+  about: An image with only a digest, or with a short name
+  peer: Kyverno admits such an image unverified
+  what: In Portcullis, an image pattern that ends in `:*` [also covers](images.md#admission) an image that has only a digest. The `glob` of an ImageValidatingPolicy also matches the full name, so `docker.io/acme/*` covers `acme/shop`
+  reason: The spelling of an image must not decide whether it is verified
+  advice: Sign the images that `portcullis scan` lists
+  directions: [denies-more, other-object]
+  policy: >-
+    rule.type == 'verifyImages' && rule.fields.exists(f, type(f.value) == string && f.key in ['imageReferences', 'image', 'glob'] &&
+    (f.value.endsWith(':*') || f.key == 'glob' && f.value != '*' && (f.value.matches('^[^/]*(docker\\.io|[*?])') || f.value.endsWith(':latest'))))

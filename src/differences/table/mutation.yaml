@@ -313,3 +313,30 @@
   directions: [other-object]
   undetected: Policy files do not show who sends a request
   request: matched && m.request.operation == 'UPDATE' && m.request.?user.orValue('').endsWith(':kube-system:generic-garbage-collector')
+- id: unchanged-pod-specs
+  about: An update that leaves a Pod's spec alone
+  peer: Kyverno mutates the spec, so Kubernetes rejects the update or restarts a container
+  what: If an update leaves a Pod's spec alone, such as a new label, Portcullis [does not mutate that spec](autogen.md#pods-that-are-older-than-a-policy), unless the Pod has a scheduling gate
+  reason: You must be able to label a Pod that is older than the policy
+  advice: If a rule derives `activeDeadlineSeconds` or a toleration from later edits of a Pod's metadata, use a mutate-existing rule
+  directions: [admits-more, other-object, other-message]
+  policy: >-
+    rule.type == 'mutate' && rule.family != 'native' && rule.resources.exists(r, r in ['pods', '*']) &&
+    (size(rule.operations) == 0 || 'UPDATE' in rule.operations || '*' in rule.operations) &&
+    rule.writes.exists(w, w.path.startsWith('object/spec') || w.path.startsWith('object/*') || w.path == 'object')
+  request: >-
+    m.request.operation == 'UPDATE' && m.request.object.kind == 'Pod' && has(m.request.oldObject) &&
+    m.request.object.?spec == m.request.oldObject.?spec
+- id: replicasets-keep-templates
+  about: A mutation of the template of a Deployment's ReplicaSet
+  peer: Kyverno changes the template, so the Deployment creates ReplicaSets without end
+  what: Portcullis does not change the Pod template of a ReplicaSet that the Deployment controller sends
+  reason: A Deployment recognises its ReplicaSet by that template
+  advice: Match Pods or Deployments instead
+  directions: [other-object]
+  policy: >-
+    rule.type == 'mutate' && rule.family != 'native' && rule.kinds.exists(k, k.matches('(^|/)(ReplicaSet|replicasets|\\*)$')) &&
+    rule.writes.exists(w, w.path.startsWith('object/spec/template'))
+  request: >-
+    m.request.object.kind == 'ReplicaSet' && m.request.?userInfo.?username.orValue('') in
+    ['system:serviceaccount:kube-system:deployment-controller', 'system:kube-controller-manager']

@@ -248,3 +248,14 @@
   request: >-
     blamed && m.?config.?enableDefaultRegistryMutation.orValue('') == 'false' && m.config.?defaultRegistry.orValue('').contains('/') &&
     rule.family == 'classic' && rule.reads.exists(r, r.path.endsWith('/image'))
+- id: failed-lookups-in-loops
+  about: A failed lookup in the `preconditions` or the `list` of a validating `foreach`
+  peer: Kyverno skips the element or the loop, and so admits the request
+  what: If a lookup fails in the `preconditions` or the `list` of a validating `foreach`, the rule ends in an error in Portcullis, and its `failurePolicy` decides
+  reason: A missing ConfigMap must not switch a rule off
+  advice: Create what the rule looks up, or read it through a `variable` with a `default`
+  directions: [denies-more, other-message]
+  policy: >-
+    rule.family == 'classic' && rule.type == 'validate' && rule.fields.exists(f, f.key in ['configMap', 'apiCall', 'imageRegistry', 'globalReference']) &&
+    (rule.fields.exists(f, f.path.endsWith('foreach/preconditions')) || size(rule.spec.?validate.?foreach.orValue([])) > 1)
+  request: said.contains('a lookup in foreach failed')
