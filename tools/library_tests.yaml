@@ -80,6 +80,8 @@ src/pattern:
   tests: [unit/pc_policy_test, ctest/overlay_replay, ctest/pattern_replay, recorded/kyverno-admission, recorded/kyverno-conditions,
           recorded/kyverno-golden, recorded/kyverno-patterns, cli/classic_test, cli/merges_and_deletions_test, cli/results_test]
   slow: [ctest/metered, recorded/public/kyverno-golden/*, cli/convert_random_test, cli/large_objects_test]
+src/autogen/debug*:
+  tests: [cli/debug_containers_test, cli/safe_debugging_test]
 src/autogen:
   tests: [unit/pc_controllers_test, unit/pc_policy_test, ctest/autogen_replay, recorded/autogen, recorded/kyverno-admission, recorded/kyverno-chainsaw,
           recorded/kyverno-golden, cli/accepted_by_kubernetes_test, cli/autogen_test, cli/classic_test, cli/container_exceptions_test, cli/convert_test,
@@ -118,6 +120,12 @@ src/policy/kyverno:
           cli/trust_boundaries_test]
   slow: [recorded/public/kyverno-golden/*, cli/every_command_test]
   e2e: [differential, exceptions, kyverno]
+src/policy/kyverno/cel:
+  tests: [cli/safe_debugging_test, cli/safe_deletions_test]
+src/policy/kyverno/common:
+  tests: [cli/safe_deletions_test, cli/safe_kinds_test, cli/safe_mutations_test, cli/safe_validations_test]
+src/policy/kyverno/classic/*:
+  tests: [cli/safe_debugging_test, cli/safe_deletions_test, cli/safe_validations_test]
 src/policy/kyverno/classic:
   tests: [recorded/kyverno-conditions, recorded/kyverno-patterns, recorded/variable-substitution, cli/action_overrides_test, cli/author_mistakes_test,
           cli/classic_test, cli/config_map_templates_test, cli/empty_fields_test, cli/existing_violations_test, cli/merges_and_deletions_test,
@@ -188,6 +196,8 @@ src/lookup:
   tests: [unit/pc_server_test, cli/overload_test]
   slow: [cli/serve_test, cli/server_images_test]
   e2e: [guarantees, outages, reads, rights]
+src/controllers/requirements/secret_exposure.*:
+  tests: [extra/secret_exposure_test]
 src/controllers:
   tests: [unit/pc_server_test, cli/chart_values_test, cli/namesake_kinds_test, cli/native_report_values_test]
   slow: [ctest/chain]
@@ -229,6 +239,8 @@ src/project/render:
 src/testfile:
   tests: [cli/authoring_test, cli/expected_results_test, cli/gaps_test, cli/kyverno_parity_test, cli/manual_test, cli/policy_coverage_test, cli/test_test]
   slow: [recorded/cases, recorded/public/kyverno-golden/*]
+src/report/guard.cc:
+  tests: [cli/safe_mutations_test]
 src/report:
   tests: [cli/accepted_by_kubernetes_test, cli/brief_output_test, cli/ci_annotations_test, cli/compatibility_test, cli/escaping_test, cli/formats_test, cli/gaps_test,
           cli/hostile_output_test, cli/report_files_test, cli/results_test, cli/secrets_test, cli/test_test, cli/validate_repository_test,
@@ -319,6 +331,8 @@ src/exe:
 include:
   tests: [unit/pc_embed_*, ctest/embed_example]
   slow: [extra/install_test]
+deploy/chart/templates/_secret-exposure.tpl:
+  tests: [extra/secret_exposure_test]
 deploy:
   tests: [cli/crds_test, cli/version_test, extra/chart_*, extra/compatibility_chart_test]
   e2e: [chart, chart_operations, chart_values, deploy, install]

@@ -24,6 +24,7 @@ from admission.cases import (
     races,
     released,
     roles,
+    running_pods,
     schemas,
 )
 
@@ -41,6 +42,7 @@ MODULES = (
     schemas,
     released,
     roles,
+    running_pods,
     probe,
     races,
     guide,

@@ -53,6 +53,33 @@ def test_cleanup_leaves_namesake_kinds(site, ns):
     check("nothing is deleted on a guess", not any(is_deleted(site, o) for o in (namesake, backup, other, workload)))
 
 
+def test_a_misreading_deletes_nothing(site, ns):
+    def policy(name, resources=None, **spec):
+        match = {"any": [{"resources": {"kinds": ["ConfigMap"], "names": [name]} | (resources or {})}]}
+        return thing(
+            "ClusterCleanupPolicy", name, None, "kyverno.io/v2", spec={"schedule": "@every 1s", "match": match} | spec
+        )
+
+    def unless_found(name):
+        call = {"urlPath": f"/api/v1/namespaces/{ns}/services/{name}-owner", "jmesPath": "kind", "default": "none"}
+        conditions = {"all": [{"key": "{{ owner }}", "operator": "Equals", "value": "none"}]}
+        return policy(name, context=[{"name": "owner", "apiCall": call}], conditions=conditions)
+
+    goes = [thing("ConfigMap", "absent", ns), thing("ConfigMap", "due", ns, labels={TTL: "1s"})]
+    stays = [
+        thing("ConfigMap", "emptied", ns),
+        thing("ConfigMap", "unknown", ns),
+        thing("ConfigMap", "misread", ns, labels={TTL: "2.0d"}),
+    ]
+    replica = start(site, "--look-up=services")
+    replica.proxy.fail("unknown-owner", 403)
+    site.put(*stays, *goes, policy("emptied", {"namespaces": []}), unless_found("unknown"), unless_found("absent"))
+    becomes("a 404 and a whole TTL delete", lambda: [is_deleted(site, o) for o in goes], [True, True])
+    require("the error of the failed lookup", lambda: '"subject":"ClusterCleanupPolicy unknown"' in replica.log())
+    for o in stays:
+        check(f"{o['metadata']['name']} stays", not is_deleted(site, o))
+
+
 def expire(site, replica, o):
     """Creates the object, and returns its warnings and whether its label has deleted it."""
     probe = thing("ServiceAccount", "probe", "default", labels=EXPIRED)

@@ -89,6 +89,26 @@ def test_cleanup_spares_what_created_exceptions_name(site, ns):
         check(f"{o['metadata']['name']} stays", not is_deleted(site, o))
 
 
+def test_an_untrusted_exception_stops_deletions(site, ns):
+    stale = {"stale": "yes"}
+    first, ledger = (thing("ConfigMap", name, ns, labels=stale) for name in ("first", "ledger"))
+    match = rules() | {"objectSelector": {"matchLabels": stale}}
+    policy = thing("DeletingPolicy", "tidy", version=CEL, spec={"schedule": "* * * * * * *", "matchConstraints": match})
+    keep = thing("PolicyException", "keep", ns, CEL, spec={"policyRefs": [{"name": "tidy", "kind": "DeletingPolicy"}]})
+    site.put(first, policy)
+    replica = site.replica("--controllers=cleanup", "--shutdown-delay=0s")
+    becomes("the policy deletes", lambda: is_deleted(site, first), True)
+    answer = site.create(keep, dry=False)
+    check("the exception's author is warned", "stops the DeletingPolicy" in str(answer.warnings), answer)
+    runs = replica.log().count("a cleanup policy ran")
+    require("a whole run", lambda: replica.log().count("a cleanup policy ran") > runs + 1)
+    site.put(ledger)
+    require("an error that names the setting", lambda: "no namespace is trusted" in replica.log())
+    check("the object stays", not is_deleted(site, ledger))
+    site.remove(keep)
+    becomes("the policy resumes without the exception", lambda: is_deleted(site, ledger), True)
+
+
 def test_a_removed_file_or_an_exclusion_deletes_nothing(site, ns):
     folder = site.folder / ns
     folder.mkdir()
