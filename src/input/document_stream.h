@@ -54,6 +54,7 @@ class TextWindow {
   std::string_view text() const { return text_; }
   // The text is one that the caller keeps in memory.
   bool is_lasting() const { return is_lasting_; }
+  Encoding encoding() const { return encoding_; }
   // The whole lines of it; all of it at the end of the file.
   std::string_view lines() const;
   bool at_end() const { return eof_; }
@@ -77,6 +78,7 @@ class TextWindow {
   std::string buffer_;
   std::string_view text_;  // the rest of buffer_ or of a text in memory
   bool is_lasting_ = false;
+  Encoding encoding_ = Encoding::kUtf8;
   std::uint32_t line_ = 1;
   std::uint32_t column_ = 0;
 };

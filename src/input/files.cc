@@ -99,6 +99,17 @@ class Expander {
     return true;
   }
 
+  // Reports a directory that lies too deep, because its manifests must not vanish from the run.
+  bool MayDescendInto(const fs::path& folder, int depth) {
+    if (depth < kMaxFolderDepth) return true;
+    ++found_;
+    Fail(folder.string(), base::ErrorCode::kResourceLimit,
+         "the directory lies more than " + std::to_string(kMaxFolderDepth) +
+             " levels deep: it was not read",
+         "move it up, or exclude it");
+    return false;
+  }
+
   void FailMissing(const std::string& path) {
     const fs::path folder = fs::path(path).parent_path();
     const std::string name = fs::path(path).filename().string();
@@ -145,7 +156,7 @@ class Expander {
       }
       if (LeavesOut(entry, status)) continue;
       if (fs::is_directory(status)) {
-        if (depth < kMaxFolderDepth) AddFolder(entry, depth + 1);
+        if (MayDescendInto(entry, depth)) AddFolder(entry, depth + 1);
       } else if (fs::exists(status) && !fs::is_regular_file(status)) {
         // Reading a pipe that nobody named could wait for ever.
         ++found_;
@@ -316,8 +327,8 @@ class Expander {
       const bool matches = any_depth || ::fnmatch(segment.c_str(), name.c_str(), FNM_NOESCAPE) == 0;
       if (!matches || FailIfUnreadable(path, status_error)) continue;
       if (any_depth) {
-        if (is_folder && depth < kMaxFolderDepth && !fs::is_symlink(path, status_error)) {
-          WalkGlob(path, segments, next, depth + 1);
+        if (is_folder && !fs::is_symlink(path, status_error)) {
+          if (MayDescendInto(path, depth)) WalkGlob(path, segments, next, depth + 1);
         } else if (next + 1 == segments.size() && IsSearchedFor(path.string())) {
           AddFile(path.string(), status, true);
         }

@@ -73,8 +73,16 @@ base::Result<InputFile> FindFile(const std::string& path);
 std::vector<InputFile> ExpandPaths(std::span<const std::string> paths, Diagnostics* diagnostics,
                                    FolderFilter* filter = nullptr);
 
-// The whole text of one file, decoded as a DocumentStream would (document_stream.h).
-base::Result<std::string> ReadWhole(const InputFile& file);
+// The encoding that the first bytes of a file announce.
+enum class Encoding : std::uint8_t { kUtf8, kUtf8WithMark, kUtf16 };
+
+// The whole text of one file, decoded as a DocumentStream would (document_stream.h). `encoding`,
+// if it is given, receives the encoding of the file.
+base::Result<std::string> ReadWhole(const InputFile& file, Encoding* encoding = nullptr);
+
+// Works like ReadWhole, but stops after about a megabyte. Returns an empty string unless `path` is
+// a regular file that can be read.
+std::string ReadStart(const std::string& path);
 
 }  // namespace portcullis::input
 

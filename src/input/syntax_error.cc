@@ -1,10 +1,9 @@
 #include "input/syntax_error.h"
 
 #include <algorithm>
-#include <filesystem>
-#include <fstream>
 
 #include "base/text.h"
+#include "input/files.h"
 
 namespace portcullis::input {
 namespace {
@@ -107,14 +106,8 @@ void HideQuotes(std::string_view text, std::string& message) {
 }
 
 std::string ShownLine(const base::SourceSpan& span) {
-  constexpr std::size_t kMostRead = std::size_t{1} << 20;
   constexpr std::size_t kLongest = 240;
-  std::error_code failed;
-  if (!std::filesystem::is_regular_file(span.file, failed)) return {};
-  std::ifstream stream(span.file, std::ios::binary);
-  std::string text(kMostRead, '\0');
-  stream.read(text.data(), static_cast<std::streamsize>(text.size()));
-  text.resize(static_cast<std::size_t>(stream.gcount()));
+  const std::string text = ReadStart(span.file);
   if (MayHoldSecret(text)) return {};
   const std::string_view line = LineOf(text, 1, span.line);
   const bool is_text =

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <filesystem>
+#include <system_error>
 
 #include "base/read_files.h"
 #include "base/text.h"
@@ -14,6 +16,26 @@ namespace {
 
 constexpr std::size_t kFirstRead = std::size_t{256} * 1024;
 
+Encoding EncodingOf(std::string_view bytes) {
+  if (bytes.starts_with("\xFF\xFE") || bytes.starts_with("\xFE\xFF")) return Encoding::kUtf16;
+  return bytes.starts_with("\xEF\xBB\xBF") ? Encoding::kUtf8WithMark : Encoding::kUtf8;
+}
+
+// Reads the file until it ends, or until the text has at least `enough` bytes.
+base::Result<std::string> ReadDecoded(const InputFile& file, std::size_t enough,
+                                      Encoding* encoding) {
+  TextWindow window;
+  PC_TRY(window.Open(file));
+  if (encoding != nullptr) *encoding = window.encoding();
+  std::string out;
+  out.reserve(file.size);
+  for (out = window.text(); !window.at_end() && out.size() < enough; out += window.text()) {
+    window.Consume(window.text().size());
+    PC_TRY(window.ReadMore());
+  }
+  return out;
+}
+
 }  // namespace
 
 base::Result<void> TextWindow::Open(const InputFile& file) {
@@ -22,14 +44,9 @@ base::Result<void> TextWindow::Open(const InputFile& file) {
   expected_size_ = file.size;
   if (file.text) {
     // A text in memory is viewed where it is, unless it must be decoded.
-    text_ = *file.text;
-    if (!text_.starts_with("\xFF\xFE") && !text_.starts_with("\xFE\xFF")) {
-      is_lasting_ = true;
-      if (text_.starts_with("\xEF\xBB\xBF")) text_.remove_prefix(3);
-      return {};
-    }
-    yaml::ToUtf8(text_, &buffer_);
-    text_ = buffer_;
+    encoding_ = EncodingOf(*file.text);
+    is_lasting_ = encoding_ != Encoding::kUtf16;
+    text_ = yaml::ToUtf8(*file.text, &buffer_);
     return {};
   }
   if (file.spool != nullptr) {
@@ -47,14 +64,15 @@ base::Result<void> TextWindow::Open(const InputFile& file) {
   }
   eof_ = false;
   PC_TRY(Fill(kFirstRead));
-  if (buffer_.starts_with("\xFF\xFE") || buffer_.starts_with("\xFE\xFF")) {
+  encoding_ = EncodingOf(buffer_);
+  if (encoding_ == Encoding::kUtf16) {
     // UTF-16 is rare and small: it is decoded as a whole.
     while (!eof_) PC_TRY(ReadMore());
     std::string decoded;
     yaml::ToUtf8(buffer_, &decoded);
     buffer_ = std::move(decoded);
     text_ = buffer_;
-  } else if (buffer_.starts_with("\xEF\xBB\xBF")) {
+  } else if (encoding_ == Encoding::kUtf8WithMark) {
     text_.remove_prefix(3);
   }
   return {};
@@ -127,16 +145,14 @@ void TextWindow::Consume(std::size_t bytes) {
   text_.remove_prefix(consumed.size());
 }
 
-base::Result<std::string> ReadWhole(const InputFile& file) {
-  TextWindow window;
-  PC_TRY(window.Open(file));
-  std::string out;
-  out.reserve(file.size);
-  for (out = window.text(); !window.at_end(); out += window.text()) {
-    window.Consume(window.text().size());
-    PC_TRY(window.ReadMore());
-  }
-  return out;
+base::Result<std::string> ReadWhole(const InputFile& file, Encoding* encoding) {
+  return ReadDecoded(file, std::string::npos, encoding);
+}
+
+std::string ReadStart(const std::string& path) {
+  constexpr std::size_t kEnough = std::size_t{1} << 20;
+  if (std::error_code error; !std::filesystem::is_regular_file(path, error)) return {};
+  return ReadDecoded({.path = path}, kEnough, nullptr).value_or("");
 }
 
 }  // namespace portcullis::input

@@ -118,14 +118,21 @@ std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::stri
   if (use != InputUse::kLookups && (options_.gitops || options_.render)) index_.AddArguments(paths);
   InputPaths inputs;
   if (use == InputUse::kResources && (options_.gitops || options_.render)) inputs.Add(paths);
-  if (options_.gitops) ReadOutsideKustomizations(inputs);
+  if (options_.gitops) {
+    for (const std::string& repository : inputs.Repositories())
+      index_.ReadOutsideKustomizations(repository);
+  }
   const std::vector<input::InputFile> written =
       options_.render ? files : std::vector<input::InputFile>();
   const FoundFiles::Sorted sorted = found_.Sort(files, use);
   bases_.insert(sorted.bases.begin(), sorted.bases.end());
   ReportMissing(sorted, problems);
   if (options_.render) {
-    Render(sorted, written, use, inputs, files, problems);
+    const bool is_complete = Render(sorted, written, use, inputs, files, problems);
+    if (use != InputUse::kLookups) undeployed_.AddBuilds(paths, is_complete);
+    if (use == InputUse::kPolicies)
+      std::ranges::transform(written, std::back_inserter(written_policy_files_),
+                             &input::InputFile::path);
   } else if (options_.gitops) {
     index_.AddInputs(files);
   }
@@ -150,15 +157,11 @@ std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::stri
   return files;
 }
 
-// Loads the kustomizations outside the inputs. They tell which files are patches or data rather
-// than manifests, and they may correct invalid fields of the inputs.
-void RepositoryReader::ReadOutsideKustomizations(const InputPaths& inputs) {
-  for (const std::string& repository : inputs.Repositories()) {
-    for (const input::InputFile& file : index_.files().Outside(repository)) {
-      if (IsKustomizationName(file.path))
-        graph_.KustomizationIn(file.path.substr(0, file.path.rfind('/')));
-    }
-  }
+const Kustomization* RepositoryReader::KustomizationThatOmits(std::string_view input) {
+  const Kustomization* kustomization = undeployed_.OmittedBy(input);
+  // An Argo CD Application can deploy a directory's files in spite of its kustomization.
+  if (kustomization == nullptr || !DeployersAsWritten(input).of_source.empty()) return nullptr;
+  return kustomization;
 }
 
 // Reports the files that a kustomization lists but that do not exist. A file that git ignores is
@@ -274,11 +277,11 @@ void RepositoryReader::RecordChangedBases(const FoundFiles::Sorted& sorted,
   }
 }
 
-void RepositoryReader::Render(const FoundFiles::Sorted& sorted,
+bool RepositoryReader::Render(const FoundFiles::Sorted& sorted,
                               std::span<const input::InputFile> written, InputUse use,
                               const InputPaths& inputs, std::vector<input::InputFile>& files,
                               input::Diagnostics& problems) {
-  if (files.empty() && sorted.kustomizations.empty() && sorted.charts.empty()) return;
+  if (files.empty() && sorted.kustomizations.empty() && sorted.charts.empty()) return true;
   ReleaseRenderer::Output output = ReleaseRenderer(options_, index_, variables_, context_, use)
                                        .Run(std::move(files), written, sorted);
   if (use == InputUse::kResources) {
@@ -292,15 +295,20 @@ void RepositoryReader::Render(const FoundFiles::Sorted& sorted,
   for (const std::string& path : output.replaced)
     found_.record().Add(use, path, InputState::kSkipped,
                         "replaced by what Flux or Argo CD deploys");
+  const bool is_complete =
+      output.errors.empty() && std::ranges::none_of(output.unchecked, [](const auto& one) {
+        return one.reason.error.has_value();
+      });
   for (base::Error& error : output.errors) ReportFailedBuild(std::move(error), use, problems);
   for (const ReleaseRenderer::Unchecked& one : output.unchecked)
     RecordUnrendered(one, use, problems);
-  if (use != InputUse::kPolicies) return;
+  if (use != InputUse::kPolicies) return is_complete;
   for (const std::string& chart : output.empty_charts) {
     base::Error empty(base::ErrorCode::kNotFound, "the chart renders no objects with these values");
     empty.span.file = chart;
     problems.push_back({input::Severity::kWarning, std::move(empty)});
   }
+  return is_complete;
 }
 
 // Reports a failed build as an error, or only as unchecked if it is in a Rancher Fleet bundle:

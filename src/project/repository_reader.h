@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "project/coverage/repairs.h"
+#include "project/coverage/undeployed_files.h"
 #include "project/discovery/found_files.h"
 #include "project/files/search.h"
 #include "project/git/revisions.h"
@@ -39,6 +40,12 @@ class RepositoryReader {
   // charts and kustomizations. Those texts live as long as this reader.
   std::vector<input::InputFile> Expand(std::span<const std::string> paths, InputUse use,
                                        input::Diagnostics& problems);
+
+  // Returns the kustomization in or below whose directory the file lies, if no build includes the
+  // file and nothing else deploys it. Returns null otherwise, and always without --render.
+  const Kustomization* KustomizationThatOmits(std::string_view input);
+  // With --render, returns the files that were found among the policies, as they are written.
+  const std::vector<std::string>& written_policy_files() const { return written_policy_files_; }
 
   // Substitutes Flux variables in the document, and returns each distinct result, such as one for
   // dev and one for prod. The list is empty if there is nothing to substitute.
@@ -111,6 +118,7 @@ class RepositoryReader {
   std::vector<std::string> TakeUnrenderedPolicies() {
     return std::exchange(unrendered_policies_, {});
   }
+  const SearchOptions& options() const { return options_; }
   bool renders() const { return options_.render; }
   FoundFiles& found() { return found_; }
   Graph& graph() { return graph_; }
@@ -120,8 +128,8 @@ class RepositoryReader {
 
  private:
   Deployers DeployersAsWritten(std::string_view input);
-  void ReadOutsideKustomizations(const InputPaths& inputs);
-  void Render(const FoundFiles::Sorted& sorted, std::span<const input::InputFile> written,
+  // Returns false if a build has failed.
+  bool Render(const FoundFiles::Sorted& sorted, std::span<const input::InputFile> written,
               InputUse use, const InputPaths& inputs, std::vector<input::InputFile>& files,
               input::Diagnostics& problems);
   void ReportFailedBuild(base::Error error, InputUse use, input::Diagnostics& problems);
@@ -156,6 +164,8 @@ class RepositoryReader {
   std::vector<std::string> unrendered_policies_;
   // The inputs for which other files were consulted (see DependsOnOtherFiles).
   std::set<std::string> dependent_;
+  std::vector<std::string> written_policy_files_;
+  UndeployedFiles undeployed_{index_, found_};
   Repairs repairs_;
   MissingPaths missing_paths_;
   RenderContext context_;

@@ -243,6 +243,8 @@ void Builder::AddException(const Document& document, bool is_kept) {
       return IsGivenAsPolicy(entry.given) && doc::DataEqual(entry.document.root, document.root);
     });
     if (!is_loaded) useless_exceptions_.Add(KindAndName(document), document.Locate({}));
+  } else if (options_.is_undeployed && options_.is_undeployed(document)) {
+    return;
   } else if (is_kept) {
     entries_.push_back({document, Given::kPolicy});
   } else {

@@ -79,6 +79,9 @@ struct Options {
   // Whether PolicyExceptions among the objects under test exempt anybody. The author of a manifest
   // could excuse it unnoticed.
   bool exceptions_within_resources = false;
+  // Returns true for such an exception that no cluster gets, which then exempts nobody. May be
+  // null.
+  std::function<bool(const input::Document&)> is_undeployed;
   ExceptionSettings exceptions;
   // The caller reports an unusable CRD among the objects under test as an invalid object.
   bool validates_crds = false;

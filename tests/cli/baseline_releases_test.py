@@ -196,11 +196,11 @@ class RemoteCharts(Repository):
         (self.root / "app/kustomization.yaml").unlink()
         self.chart("app", pod(), size=1)
         self.write("app/values.schema.json", json.dumps({"$ref": self.url + "/part.json"}))
-        self.check_update(is_recorded=False)
-        self.failures.clear()
-        self.write(".served/part.json", json.dumps({"properties": {"size": {"type": "string"}}}))
+        # A schema is never downloaded, so its entry does not depend on the server.
         self.cli(UPDATE, 0)
-        self.assertEqual(self.unchecked(), [("app", None, "refused")])
+        self.assertEqual(self.unchecked(), [("app", None, "values-schema")])
+        self.failures.clear()
+        self.cli(GATE, 0)
 
     def test_exclude_leaves_out_the_chart_of_an_unreachable_server(self):
         self.failures["/inner/index.yaml"] = 502

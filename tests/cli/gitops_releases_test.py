@@ -478,9 +478,8 @@ class Downloads(Scenario):
             ["tar", "czf", "chart-1.0.0.tgz", "--remove-files", "sub"], cwd=self.root / "web/charts", check=True
         )
         self.cli("validate web --render", 0, "pass: 2")
+        self.cli("validate web --render --fetch-charts", 0, "pass: 2", "values.schema.json was not applied")
         self.assertEqual(self.requests, [])
-        self.cli("validate web --render --fetch-charts", 2)
-        self.assertNotEqual(self.requests, [])
 
     def test_policies_that_need_a_download_are_an_error(self):
         self.write("policies/kustomization.yaml", {"resources": ["show.yaml", self.url]})

@@ -154,6 +154,7 @@ enum class ConfigUse : std::uint8_t {
   kNothing,
   kVersion,       // the Kubernetes version
   kInputs,        // the other keys for which the command has flags, except those below
+  kPolicySets,    // one run for each environment, if any has policies or exceptions of its own
   kEnvironments,  // `environments`, with one run for each, and `strict`
   kOutputs,
 };

@@ -104,16 +104,45 @@ std::string UnknownEnvironment(const Parsed& parsed, const project::Config& conf
   return {};
 }
 
-// Returns the shared settings, with the `resources` of all environments added. This is for commands
-// that do not run once per environment.
-std::vector<Setting> WithAllRoots(const project::Config& config) {
+// Returns the shared settings, with the values that all environments have for `key` added. This is
+// for commands that do not run once per environment.
+std::vector<Setting> WithAllValuesOf(std::string_view key, const project::Config& config) {
   std::vector<Setting> settings = config.settings;
   for (const auto& environment : config.environments) {
     for (const Setting& setting : environment.second) {
-      if (setting.key->name == "resources") settings = WithSettings(std::move(settings), {setting});
+      if (setting.key->name == key) settings = WithSettings(std::move(settings), {setting});
     }
   }
   return settings;
+}
+
+// Returns true if an environment has policies or exceptions that the command line does not replace.
+bool HasPoliciesPerEnvironment(const Command& command, const project::Config& config) {
+  const auto adds_policies = [&command](const Setting& setting) {
+    return (setting.key->name == "policies" || setting.key->name == "exceptions") &&
+           command.Find(setting.key->flag) != nullptr && !command.IsGiven(setting.key->flag);
+  };
+  return std::ranges::any_of(config.environments, [&](const auto& environment) {
+    return std::ranges::any_of(environment.second, adds_policies);
+  });
+}
+
+// Adds the arguments for a command that runs once, and so can use only one environment's policies.
+void AddWordsOfOneRun(const Command& command, const Parsed& parsed, const project::Config& config,
+                      ProjectWords& out) {
+  for (const auto& [name, own] : config.environments) {
+    if (std::ranges::count(parsed.environments, name) != 0)
+      return AddWords(command, parsed, WithSettings(config.settings, own), out);
+  }
+  if (command.config != ConfigUse::kVersion && HasPoliciesPerEnvironment(command, config)) {
+    report::PrintLine("warning: the policies and exceptions of the environments in " + out.file +
+                          " are not used" +
+                          (command.Find("--environment") == nullptr
+                               ? ""
+                               : "; choose an environment with --environment"),
+                      stderr);
+  }
+  AddWords(command, parsed, WithAllValuesOf("resources", config), out);
 }
 
 // Returns the configuration that the revision has, which may be empty, and sets `file` to its path.
@@ -180,12 +209,15 @@ ProjectWords ReadProjectWords(const Command& command, const Parsed& parsed,
     out.ok = false;
     return out;
   }
-  if (command.config < ConfigUse::kEnvironments) {
-    AddWords(command, parsed, WithAllRoots(config), out);
+  const bool needs_policies = command.config == ConfigUse::kPolicySets;
+  if (command.config < ConfigUse::kEnvironments &&
+      !(needs_policies && HasPoliciesPerEnvironment(command, config))) {
+    AddWordsOfOneRun(command, parsed, config, out);
     return out;
   }
   const ProjectWords start = out;
-  AddWords(command, parsed, config.settings, out);
+  AddWords(command, parsed, needs_policies ? WithAllValuesOf("policies", config) : config.settings,
+           out);
   const Args& args = parsed.args;
   out.ignores_environments =
       !config.environments.empty() && parsed.environments.empty() && !args.resources.empty();
@@ -193,9 +225,12 @@ ProjectWords ReadProjectWords(const Command& command, const Parsed& parsed,
   for (const auto& [name, own] : config.environments) {
     if (!parsed.environments.empty() && std::ranges::count(parsed.environments, name) == 0)
       continue;
+    const std::vector<Setting> merged = WithSettings(config.settings, own);
+    const auto names_policies = [](const Setting& one) { return one.key->name == "policies"; };
+    if (needs_policies && std::ranges::none_of(merged, names_policies)) continue;
     ProjectWords& environment = out.environments.emplace_back(start);
     environment.environment = name;
-    AddWords(command, parsed, WithSettings(config.settings, own), environment);
+    AddWords(command, parsed, merged, environment);
   }
   return out;
 }

@@ -3,9 +3,7 @@
 #include <unistd.h>
 #include <cstdio>
 #include <cstring>
-#include <fstream>
 #include <memory>
-#include <sstream>
 #include <string>
 #include <vector>
 
@@ -23,6 +21,7 @@
 #include "input/document_stream.h"
 #include "json/json.h"
 #include "pipeline/inputs/diagnostics.h"
+#include "pipeline/inputs/inputs.h"
 #include "report/expression_error.h"
 #include "report/output.h"
 #include "report/results.h"
@@ -137,22 +136,9 @@ int PrintFailure(const Args& args, std::string_view member, std::string_view mes
 // Reads --vars; false with a message printed.
 bool LoadVariables(const Args& args, base::Arena& arena, Value& variables) {
   if (args.cel.vars_file.empty()) return true;
-  std::ifstream stream(args.cel.vars_file, std::ios::binary);
-  if (!stream) {
-    report::PrintLine(args.cel.vars_file + ": error: cannot read the file: " + std::strerror(errno),
-                      stderr);
-    return false;
-  }
-  // A folder opens, and its first read tells.
-  if (stream.peek() == std::ifstream::traits_type::eof() && stream.bad()) {
-    report::PrintLine(args.cel.vars_file + ": error: cannot read the file: " + std::strerror(errno),
-                      stderr);
-    return false;
-  }
-  std::stringstream buffer;
-  buffer << stream.rdbuf();
-  const std::string_view text = arena.CopyString(buffer.str());
-  auto document = yaml::Parse(text, arena);
+  const auto text = pipeline::ReadText(args.cel.vars_file);
+  auto document =
+      text.ok() ? yaml::Parse(arena.CopyString(*text), arena) : base::Result<Value>(text.error());
   if (!document.ok()) {
     base::Error error = document.TakeError();
     error.span.file = args.cel.vars_file;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -78,34 +79,45 @@ std::string ShortTexts(std::string_view message) {
   return out;
 }
 
+// The places of the documents that were checked. One that several environments share counts once.
+struct CheckedDocuments {
+  std::set<std::string> policies;
+  std::set<std::string> bindings;
+  std::set<std::string> exceptions;
+  std::size_t unchecked = 0;  // the number of inputs that could not be checked
+};
+
+// Checks the policies of one environment.
 class CheckCheckRun {
  public:
-  explicit CheckCheckRun(const Args& args)
+  // Both arguments are borrowed.
+  CheckCheckRun(const Args& args, CheckReport& report)
       : args_(args),
-        report_(args),
+        report_(report),
         sink_(report_.sink()),
         inputs_(OptionsOfCheck(), sink_, args.search) {}
 
-  int Run() {
-    std::vector<std::string> paths = args_.exceptions;
+  void Run(CheckedDocuments& checked) {
     if (args_.static_manifests) {
       AddStaticManifests(args_.policies, inputs_, sink_);
+      if (!args_.exceptions.empty()) inputs_.AddPolicies({}, args_.exceptions);
     } else {
-      paths.insert(paths.begin(), args_.policies.begin(), args_.policies.end());
+      inputs_.AddPolicies(args_.policies, args_.exceptions);
     }
-    if (!paths.empty()) inputs_.AddPolicies(paths);
     inputs_.AddCrds(args_.crds);
     snapshot_ = inputs_.Build();
     inputs_.ReportFound(args_.verbose);
     for (const world::PolicySource& source : sources()) {
       const input::Document& document = source.document;
       if (!args_.static_manifests && HasStaticName(document)) CheckStaticObject(document, sink_);
+      const std::string place = document.Locate({}).ToString() + " " + world::KeyOfPolicy(document);
       if (document.role == input::DocumentRole::kNativeBinding) {
-        ++bindings_;
+        checked.bindings.insert(place);
         if (source.loaded) CheckBinding(document);
         continue;
       }
-      ++(document.role == input::DocumentRole::kException ? exceptions_ : count_);
+      (document.role == input::DocumentRole::kException ? checked.exceptions : checked.policies)
+          .insert(place);
       WarnOfExpressions(document, mistakes::FindBrokenExpressions(document, source.report));
       if (!source.loaded) continue;
       CheckWrite(source, *snapshot_->types, report_);
@@ -120,28 +132,7 @@ class CheckCheckRun {
       WarnOfFields(document, analysis::KeysOf(document.root).unusable);
       CheckReach(document);
     }
-    const CheckReport::Count policies{"policy", "policies", count_};
-    const CheckReport::Count bindings{"binding", "bindings", bindings_};
-    if (exceptions_ == 0) {
-      report_.Print({policies, bindings});
-    } else {
-      report_.Print({policies, bindings, {"exception", "exceptions", exceptions_}});
-    }
-    RunOutcome outcome;
-    outcome.input_errors = sink_.errors();
-    // Warnings are the findings of this command.
-    outcome.failures =
-        args_.strict ? sink_.warnings() + inputs_.record().Count(project::InputState::kUnchecked)
-                     : 0;
-    outcome.nothing_evaluated = count_ + exceptions_ == 0;
-    // Text has ended with the number of errors.
-    if (args_.format == "text" && outcome.input_errors != 0 && outcome.failures == 0)
-      return kExitInput;
-    outcome.error_examples = sink_.error_examples();
-    outcome.failure = "warning or unchecked input, with --strict";
-    outcome.several_failures = "warnings or unchecked inputs, with --strict";
-    outcome.nothing = "no policy was found";
-    return Conclude(outcome, args_, /*shows_failures=*/false);
+    checked.unchecked += inputs_.record().Count(project::InputState::kUnchecked);
   }
 
  private:
@@ -292,18 +283,45 @@ class CheckCheckRun {
   }
 
   const Args& args_;
-  CheckReport report_;
+  CheckReport& report_;
   DiagnosticSink& sink_;
   webhooks::SimulatedHooks hooks_;  // never called
   Inputs inputs_;
   std::shared_ptr<const engine::Snapshot> snapshot_;
-  std::size_t count_ = 0;
-  std::size_t bindings_ = 0;
-  std::size_t exceptions_ = 0;
 };
 
 }  // namespace
 
-int RunCheck(const Args& args) { return CheckCheckRun(args).Run(); }
+int RunCheck(const Args& args) {
+  CheckReport report(args);
+  DiagnosticSink& sink = report.sink();
+  CheckedDocuments checked;
+  if (args.environments.empty()) CheckCheckRun(args, report).Run(checked);
+  for (const Args& environment : args.environments) {
+    TargetClusterOf(environment);
+    sink.Start([](const auto&...) { return false; });
+    CheckCheckRun(environment, report).Run(checked);
+  }
+  const CheckReport::Count policies{"policy", "policies", checked.policies.size()};
+  const CheckReport::Count bindings{"binding", "bindings", checked.bindings.size()};
+  if (checked.exceptions.empty()) {
+    report.Print({policies, bindings});
+  } else {
+    report.Print({policies, bindings, {"exception", "exceptions", checked.exceptions.size()}});
+  }
+  RunOutcome outcome;
+  outcome.input_errors = sink.errors();
+  // Warnings are the findings of this command.
+  outcome.failures = args.strict ? sink.warnings() + checked.unchecked : 0;
+  outcome.nothing_evaluated = checked.policies.empty() && checked.exceptions.empty();
+  // Text has ended with the number of errors.
+  if (args.format == "text" && outcome.input_errors != 0 && outcome.failures == 0)
+    return kExitInput;
+  outcome.error_examples = sink.error_examples();
+  outcome.failure = "warning or unchecked input, with --strict";
+  outcome.several_failures = "warnings or unchecked inputs, with --strict";
+  outcome.nothing = "no policy was found";
+  return Conclude(outcome, args, /*shows_failures=*/false);
+}
 
 }  // namespace portcullis::cli

@@ -1,6 +1,7 @@
 #include "cli/commands/check_report.h"
 
 #include <unistd.h>
+#include <algorithm>
 #include <cstdio>
 #include <string>
 
@@ -23,7 +24,13 @@ CheckReport::CheckReport(const Args& args)
   sink_.ShowDetails(args.verbose);
 }
 
-void CheckReport::Note(base::Error note) { notes_.push_back(std::move(note)); }
+void CheckReport::Note(base::Error note) {
+  // Several environments may share a policy.
+  const auto is_same = [&note](const base::Error& known) {
+    return known.message == note.message && known.span.ToString() == note.span.ToString();
+  };
+  if (std::ranges::none_of(notes_, is_same)) notes_.push_back(std::move(note));
+}
 
 void CheckReport::Print(std::initializer_list<Count> counts) {
   for (const ResultFile& wanted : args_.result_files) {

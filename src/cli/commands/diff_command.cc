@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <deque>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -75,34 +76,80 @@ void WarnOfReplacedValues(DiffSide& before, DiffSide& after) {
   }
 }
 
+// Warns of the changes to the policies that comparing decisions may not show.
+void WarnOfOtherChanges(DiffSide& before, DiffSide& after) {
+  for (const input::Document& document : after.DeployedOnlyBy(before)) {
+    base::Error left(base::ErrorCode::kNotFound,
+                     std::string(document.kind) + " " + std::string(document.name()) +
+                         " has left the build, and is compared as if it were deleted");
+    left.span = document.Locate({});
+    after.sink().Advice(left);
+  }
+  for (const std::string& name :
+       search::ChangedControllerSettings(before.session().policies(), after.session().policies())) {
+    after.sink().Advice({base::ErrorCode::kUnsupported,
+                         "the sides differ in " + name + ", whose later effects are not compared"});
+  }
+  WarnOfReplacedValues(before, after);
+}
+
+// Returns the side of the same environment, or else the first one.
+DiffSide& CounterpartOf(const DiffSide& side, std::deque<DiffSide>& others) {
+  const auto same = std::ranges::find_if(others, [&side](const DiffSide& other) {
+    return other.args().environment == side.args().environment;
+  });
+  return same == others.end() ? others.front() : *same;
+}
+
+// The options of both sides, with an element for each environment.
+struct SideOptions {
+  std::vector<Args> before;
+  std::vector<Args> after;
+};
+
 class DiffRun {
  public:
-  DiffRun(const Args& args, const DiffInputs& inputs)
-      : args_(args), inputs_(inputs), problems_(inputs, UseColor(args, STDERR_FILENO)) {}
+  // Loads both sides. Nothing is shown until Run is called.
+  DiffRun(const Args& args, const DiffInputs& inputs, const SideOptions& options)
+      : args_(args), inputs_(inputs), problems_(inputs, UseColor(args, STDERR_FILENO)) {
+    Load(options.before, old_results_, before_);
+    Load(options.after, new_results_, after_);
+  }
+
+  // A validation that no build includes still judges, which would hide that it has left or joined
+  // a build. This leaves each such file out of `options`, and returns true if there was one.
+  bool LeaveOutUndeployed(SideOptions& options) {
+    bool has_any = false;
+    const auto leave_out = [&](std::deque<DiffSide>& sides, std::deque<DiffSide>& others,
+                               std::vector<Args>& args) {
+      for (std::size_t i = 0; i < sides.size(); ++i) {
+        for (const input::Document& one :
+             sides[i].DeployedOnlyBy(CounterpartOf(sides[i], others))) {
+          args[i].left_out_policies.emplace(one.input);
+          has_any = true;
+        }
+      }
+    };
+    leave_out(before_, after_, options.before);
+    leave_out(after_, before_, options.after);
+    return has_any;
+  }
 
   int Run() {
-    Load(inputs_.before(), old_results_, before_);
-    Load(inputs_.after(), new_results_, after_);
-    // All environments of a side have the same policy files.
-    DiffSide& old_side = before_.front();
-    DiffSide& new_side = after_.front();
-    for (DiffSide& side : before_) problems_.Correct(side.IgnorePoliciesBoundBy(new_side));
-    for (DiffSide& side : after_) problems_.Correct(side.IgnorePoliciesBoundBy(old_side));
+    for (DiffSide& side : before_)
+      problems_.Correct(side.IgnorePoliciesBoundBy(CounterpartOf(side, after_)));
+    for (DiffSide& side : after_)
+      problems_.Correct(side.IgnorePoliciesBoundBy(CounterpartOf(side, before_)));
     const base::ErrorList missing = inputs_.MissingParts();
-    for (const base::Error& warning : missing) old_side.sink().Advice(warning);
+    for (const base::Error& warning : missing) before_.front().sink().Advice(warning);
     if (const std::vector<std::string>& keys = inputs_.settings().changed; !keys.empty()) {
-      new_side.sink().Advice({base::ErrorCode::kUnsupported,
-                              "these settings, or their files, have changed and "
-                              "may change whether `apply` fails: " +
-                                  base::Join(keys)});
+      after_.front().sink().Advice({base::ErrorCode::kUnsupported,
+                                    "these settings, or their files, have changed and "
+                                    "may change whether `apply` fails: " +
+                                        base::Join(keys)});
     }
     problems_.EndLoading();
-    for (const std::string& name : search::ChangedControllerSettings(old_side.session().policies(),
-                                                                     new_side.session().policies()))
-      new_side.sink().Advice(
-          {base::ErrorCode::kUnsupported,
-           "the sides differ in " + name + ", whose later effects are not compared"});
-    WarnOfReplacedValues(old_side, new_side);
+    for (DiffSide& side : after_) WarnOfOtherChanges(CounterpartOf(side, before_), side);
     RunOutcome outcome = args_.diff.search ? SearchDifferences(args_, before_, after_) : Compare();
     if (args_.diff.search) CompareUncheckedInputs();
     if (!missing.empty()) {
@@ -205,7 +252,11 @@ class DiffRun {
 
 int RunDiff(const Args& args) {
   DiffInputs inputs;
-  return inputs.Open(args) ? DiffRun(args, inputs).Run() : kExitInput;
+  if (!inputs.Open(args)) return kExitInput;
+  SideOptions options{inputs.before(), inputs.after()};
+  std::optional<DiffRun> run(std::in_place, args, inputs, options);
+  if (run->LeaveOutUndeployed(options)) run.emplace(args, inputs, options);
+  return run->Run();
 }
 
 }  // namespace portcullis::cli

@@ -43,37 +43,11 @@ base::Error SharedPipeError(const std::string& path) {
           "both sides read " + path + ": pass a file, not a pipe or standard input"};
 }
 
-// A filter that skips everything after the first manifest file, to find out quickly whether a
-// directory has one.
-class FirstFileFilter final : public input::FolderFilter {
- public:
-  explicit FirstFileFilter(const project::SearchOptions& search) : filter_(search) {}
-
-  bool LeavesOut(const std::string& path, bool is_folder) override {
-    if (has_file_ || filter_.LeavesOut(path, is_folder)) return true;
-    has_file_ = !is_folder && input::HasManifestExtension(path) && project::IsFile(path);
-    return false;
-  }
-
- private:
-  project::SearchFilter filter_;
-  bool has_file_ = false;
-};
-
-// Returns true if the path does not exist, or is a directory or glob without manifests.
-bool NamesNoFile(const std::string& path, const project::SearchOptions& search) {
-  if (project::Exists(path) && !project::IsDirectory(path)) return false;
-  // A glob cannot use FirstFileFilter, because the filter also sees files that the glob does not
-  // match.
-  FirstFileFilter first_file(search);
-  project::SearchFilter all_files(search);
-  input::FolderFilter* filter = &all_files;
-  if (project::IsDirectory(path)) filter = &first_file;
-  input::Diagnostics problems;
-  return input::ExpandPaths({&path, 1}, &problems, filter).empty() &&
-         std::ranges::all_of(problems, [](const input::Diagnostic& problem) {
-           return problem.error.code == base::ErrorCode::kNotFound;
-         });
+// Returns the path of a file of the checkout or of the working tree, relative to their roots.
+std::string PathInRepository(const project::Checkout& checkout, const std::string& file) {
+  std::error_code ignored;
+  return project::PathBelow(std::filesystem::absolute(file, ignored).native(),
+                            {checkout.root(), checkout.repository()});
 }
 
 // Returns options that exclude the same paths in the checkout as `search` does in the working tree.
@@ -217,9 +191,12 @@ base::Result<void> DiffInputs::SelectFiles(Args& side, bool is_old) const {
     if (path.empty() || IsReadOnce(path) || input::IsOciUrl(path)) return {};
     PC_ASSIGN(const std::string old_path, since_->PathOf(path));
     const auto has_files = [&](bool in_revision) {
-      return in_revision ? !NamesNoFile(old_path, old_search) : !NamesNoFile(path, new_search);
+      return in_revision ? !project::NamesNoFile(old_path, old_search)
+                         : !project::NamesNoFile(path, new_search);
     };
-    if (!has_files(is_old) && has_files(!is_old)) {
+    // Git does not store an empty directory, such as one whose last exception is gone.
+    if (!has_files(is_old) &&
+        (has_files(!is_old) || (is_old && project::EmptyDirectoryOf(path, new_search)))) {
       path.clear();
     } else if (is_old) {
       path = old_path;
@@ -265,9 +242,12 @@ std::string DiffInputs::Shown(std::string text) const {
 std::string DiffInputs::CommonName(const Args& side, const std::string& file) const {
   if (since_ == nullptr || !side.diff.old_resources.empty())
     return project::PathBelow(file, side.resources);
-  std::error_code ignored;
-  return project::PathBelow(std::filesystem::absolute(file, ignored).native(),
-                            {since_->root(), since_->repository()});
+  return PathInRepository(*since_, file);
+}
+
+std::string DiffInputs::CommonPolicyName(const Args& side, const std::string& file) const {
+  return since_ == nullptr ? project::PathBelow(file, side.policies)
+                           : PathInRepository(*since_, file);
 }
 
 base::ErrorList DiffInputs::MissingParts() const {

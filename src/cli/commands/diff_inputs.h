@@ -33,6 +33,8 @@ class DiffInputs {
   // Returns a name for a manifest's file that is the same on both sides. `side` is the element of
   // before() or after() that has read the file.
   std::string CommonName(const Args& side, const std::string& file) const;
+  // Works like CommonName, for a file among the policies or exceptions.
+  std::string CommonPolicyName(const Args& side, const std::string& file) const;
   // Returns a warning for each part of the repository that the old side lacks.
   base::ErrorList MissingParts() const;
   const UncomparedSettings& settings() const { return settings_; }

@@ -59,8 +59,11 @@ bool HaveSameSettings(const DiffSide& before, const DiffSide& after) {
 bool HaveSamePoliciesAndData(DiffSide& before, DiffSide& after) {
   const Inputs& a = before.session().inputs();
   const Inputs& b = after.session().inputs();
-  // With Flux variables, equal bytes may still give different objects.
+  // With Flux variables, equal bytes may still give different objects. And a release can decide
+  // whether a file counts.
   return a.substituted_files().empty() && b.substituted_files().empty() &&
+         std::ranges::equal(a.undeployed(), b.undeployed(), {}, world::KeyOfPolicy,
+                            world::KeyOfPolicy) &&
          std::ranges::equal(WithCommonNames(before, a.FilesBesideResources()),
                             WithCommonNames(after, b.FilesBesideResources()),
                             [](const auto& one, const auto& other) {

@@ -16,8 +16,6 @@
 #include "policy/native/common/core.h"
 #include "report/created_kind.h"
 #include "report/validation_errors.h"
-#include "schema/version_table.h"
-#include "world/lookups.h"
 
 namespace portcullis::cli {
 namespace {
@@ -102,12 +100,6 @@ std::vector<DecisionChange> PairDecisions(const std::string& resource, DiffResul
 
 }  // namespace
 
-void TargetClusterOf(const Args& side) {
-  if (side.scan.enabled) return;  // a live cluster reports its own version
-  schema::TargetVersion(side.kubernetes != 0 ? side.kubernetes : schema::kNewestKubernetes);
-  world::SetDefaultNamespace(side.default_namespace);
-}
-
 DiffSide::DiffSide(Args args, const DiffInputs& inputs, report::Writer& problems,
                    DiffResults& results, const DiffResults* old_results)
     : args_(std::move(args)),
@@ -140,6 +132,27 @@ base::ErrorList DiffSide::IgnorePoliciesBoundBy(const DiffSide& other) {
     warnings.push_back(policy::native::UnboundPolicyNote(*own, /*evaluated=*/false));
   }
   return warnings;
+}
+
+std::vector<input::Document> DiffSide::DeployedOnlyBy(DiffSide& other) {
+  std::vector<input::Document> documents = session_.inputs().undeployed();
+  if (documents.empty()) return documents;
+  // A build may rename a policy, and a change may move its file, so either identifies it.
+  std::set<std::string> files;
+  std::set<std::string> keys;
+  for (const std::string& file : other.session_.reader().written_policy_files())
+    files.insert(inputs_.CommonPolicyName(other.args_, file));
+  for (const auto& [document, given] : other.session_.inputs().policy_documents())
+    keys.insert(world::KeyOfPolicy(document));
+  for (const input::Document& document : other.session_.inputs().undeployed()) {
+    files.erase(inputs_.CommonPolicyName(other.args_, std::string(document.input)));
+    keys.erase(world::KeyOfPolicy(document));
+  }
+  std::erase_if(documents, [&](const input::Document& document) {
+    return !files.contains(inputs_.CommonPolicyName(args_, std::string(document.input))) &&
+           !keys.contains(world::KeyOfPolicy(document));
+  });
+  return documents;
 }
 
 std::function<bool(const policy::PolicyInfo&)> DiffSide::only() const {

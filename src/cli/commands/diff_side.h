@@ -57,6 +57,9 @@ class DiffSide {
   // the binding is the change. Returns warnings to replace those from loading, which said that
   // these policies are evaluated.
   base::ErrorList IgnorePoliciesBoundBy(const DiffSide& other);
+  // Returns the policies, bindings and exceptions that no build includes on this side, but that the
+  // `other` side deploys.
+  std::vector<input::Document> DeployedOnlyBy(DiffSide& other);
   // Returns the filter for engine::Options::only, or an empty function if all policies are
   // evaluated.
   std::function<bool(const policy::PolicyInfo&)> only() const;
@@ -97,11 +100,7 @@ class DiffSide {
   std::map<std::string, std::vector<ObjectResults>> by_input_;  // only on the old side
 };
 
-// Sets the Kubernetes version and the default namespace of the process to those of a side. Call it
-// before loading or evaluating that side.
-void TargetClusterOf(const Args& side);
-
-// Evaluates each object of the cluster on both sides, and previews the next Pod of each running
+// Evaluates each object of the cluster on both sides, and previews the next Pod of each
 // workload. It never writes to the cluster.
 DiffReport CompareInCluster(DiffSide& before, DiffSide& after);
 

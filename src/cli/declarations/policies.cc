@@ -30,6 +30,11 @@ void DeclareExplain(Command& program, Parsed& parsed) {
       .Add("--check-pods", &args.check_pods,
            "also explain the Pod that the controller of each workload would create");
   AddConfig(command, parsed, ConfigUse::kInputs);
+  command.Group(kProjectGroup)
+      .Add(
+          "--environment NAME",
+          [&parsed](const std::string& name) { parsed.environments = {name}; },
+          "use the policies and settings of this environment of portcullis.yaml");
   AddOutput(command, parsed);
   // If a lookup finds several equally near definitions of an object, `explain` shows the evaluation
   // with one of them and only warns about the others.
@@ -63,7 +68,7 @@ void DeclareCheck(Command& program, Parsed& parsed) {
             kReportFileHelp);
   command.outputs = OutputUse::kReportFiles;
   AddSearch(command, args);
-  AddConfig(command, parsed, ConfigUse::kInputs);
+  AddConfig(command, parsed, ConfigUse::kPolicySets);
   command.finish = [&] {
     if (args.policies.empty()) {
       parsed.refused = "no policies given: pass files, directories, or - for standard input";

@@ -83,6 +83,7 @@ void AddExceptions(FlagGroup group, Args& args) {
       .AddInput("-e,--exception,--exceptions PATH...", args, MemberOf<&Options::exceptions>,
                 "files and directories of PolicyExceptions")
       .Key("exceptions", ConfigType::kPaths, "Files and directories of PolicyExceptions.")
+      .PerEnvironment()
       .From(Origin::kRevisionInSearch)
       .Clonable();
 }
@@ -240,6 +241,7 @@ void AddSearch(Command& command, Args& args) {
 Flag& AddPolicies(FlagGroup group, Args& args, std::string help) {
   return group.AddInput("policies", args, MemberOf<&Options::policies>, std::move(help))
       .Key("policies", ConfigType::kPaths, "Policies and bindings: files, directories or globs.")
+      .PerEnvironment()
       .From(Origin::kRevisionInSearch)
       .Clonable();
 }

@@ -205,9 +205,7 @@ std::string WithheldGrant(const ChartGrant& grant, base::Arena& arena) {
 }  // namespace
 
 base::Result<void> ValuesFile::Read(std::string text) {
-  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
   text_ = std::move(text);
-  if (text_.starts_with(kByteOrderMark)) text_.erase(0, kByteOrderMark.size());
   if (!text_.empty() && !text_.ends_with('\n')) text_ += '\n';
   PC_ASSIGN(values_, yaml::Parse(text_, arena_, kValuesSyntax));
   const bool is_other_file =

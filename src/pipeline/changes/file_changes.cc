@@ -49,27 +49,20 @@ base::Error Refusal(const std::string& file, const char* why) {
   return error;
 }
 
-std::string_view ByteOrderMark(const input::InputFile& input) {
-  constexpr std::string_view kMark = "\xEF\xBB\xBF";
-  std::FILE* file = input.spool != nullptr ? nullptr : std::fopen(input.path.c_str(), "rbe");
-  if (file == nullptr) return {};
-  char head[kMark.size()] = {};
-  const std::size_t size = std::fread(head, 1, sizeof head, file);
-  std::fclose(file);
-  const std::string_view found(head, size);
-  if (found == kMark) return kMark;
-  return {};
-}
+// The text of a file that is to be rewritten, and the byte order mark that must stay before it.
+struct EditableText {
+  std::string_view mark;
+  std::string text;
+};
 
-constexpr const char* kUtf16Refusal = "it is written in UTF-16; save it as UTF-8";
-
-bool IsUtf16(const input::InputFile& input) {
-  std::FILE* file = std::fopen(input.path.c_str(), "rbe");
-  if (file == nullptr) return false;
-  const int first = std::fgetc(file);
-  const int second = std::fgetc(file);
-  std::fclose(file);
-  return (first == 0xFF && second == 0xFE) || (first == 0xFE && second == 0xFF);
+base::Result<EditableText> ReadForEditing(const input::InputFile& input) {
+  input::Encoding encoding = input::Encoding::kUtf8;
+  PC_ASSIGN(std::string text, input::ReadWhole(input, &encoding));
+  if (input.spool != nullptr) return EditableText{{}, std::move(text)};
+  if (encoding == input::Encoding::kUtf16)
+    return Refusal(input.path, "it is written in UTF-16; save it as UTF-8");
+  return EditableText{encoding == input::Encoding::kUtf8WithMark ? "\xEF\xBB\xBF" : "",
+                      std::move(text)};
 }
 
 // The documents of a file that a cluster can take; the whole text if it has no others.
@@ -234,19 +227,15 @@ base::ErrorList FileChanges::Write(std::span<const input::InputFile> files) {
           Refusal(input.path, "it is not a regular file; use --post-renderer to print it"));
       continue;
     }
-    if (IsUtf16(input)) {
-      errors.push_back(Refusal(input.path, kUtf16Refusal));
+    const auto read = ReadForEditing(input);
+    if (!read.ok()) {
+      errors.push_back(read.error());
       continue;
     }
-    const auto text = ReadText(input);
-    if (!text.ok()) {
-      errors.push_back(text.error());
-      continue;
-    }
-    auto changed = Changed(input, *file, *text, EditsOf(*file, *text));
+    const auto& [mark, text] = *read;
+    auto changed = Changed(input, *file, text, EditsOf(*file, text));
     const base::Result<void> written =
-        changed.ok() ? base::WriteWhole(input.path, std::string(ByteOrderMark(input)) + *changed)
-                     : changed.error();
+        changed.ok() ? base::WriteWhole(input.path, std::string(mark) + *changed) : changed.error();
     if (!written.ok()) {
       errors.push_back(written.error());
       continue;
@@ -263,25 +252,22 @@ std::string FileChanges::Diff(std::span<const input::InputFile> files, input::Se
   for (const input::InputFile& input : files) {
     const File* file = Find(input);
     if (file == nullptr || file->edits.empty()) continue;
-    if (input.spool == nullptr && IsUtf16(input)) {
-      errors->push_back(Refusal(input.path, kUtf16Refusal));
-      continue;
-    }
-    const auto text = ReadText(input);
+    const auto read = ReadForEditing(input);
     const base::Result<std::string> changed =
-        text.ok() ? Changed(input, *file, *text, EditsOf(*file, *text), &mask) : text.error();
+        read.ok() ? Changed(input, *file, read->text, EditsOf(*file, read->text), &mask)
+                  : read.error();
     if (!changed.ok()) {
       errors->push_back(changed.error());
       continue;
     }
-    std::vector<CausedEdit> edits = EditsOf(*file, *text);
-    const std::string_view mark = ByteOrderMark(input);
+    const auto& [mark, text] = *read;
+    std::vector<CausedEdit> edits = EditsOf(*file, text);
     for (CausedEdit& edit : edits) {
       edit.begin += mark.size();
       edit.end += mark.size();
     }
     const std::string path = std::filesystem::path(input.path).lexically_normal();
-    out += mask.Masked(UnifiedDiff(report::PrintableLine(path), std::string(mark) + *text, edits));
+    out += mask.Masked(UnifiedDiff(report::PrintableLine(path), std::string(mark) + text, edits));
   }
   return out;
 }

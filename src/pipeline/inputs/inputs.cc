@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <functional>
 #include <iterator>
 #include <system_error>
 #include <utility>
@@ -36,7 +37,8 @@ constexpr std::size_t kKeepFiles = 2000;
 
 world::Options WithFiles(world::Options options,
                          std::function<std::vector<input::Document>(const std::string&)> read,
-                         const DiagnosticSink& sink) {
+                         const DiagnosticSink& sink, UndeployedPolicies& undeployed) {
+  options.is_undeployed = std::bind_front(&UndeployedPolicies::Report, &undeployed);
   options.read_file = [read = std::move(read), &sink](
                           const std::string& path) -> base::Result<std::vector<input::Document>> {
     const std::size_t before = sink.errors();
@@ -79,7 +81,7 @@ Inputs::Inputs(world::Options options, DiagnosticSink& sink, const project::Sear
             const std::string paths[] = {path};
             return Read(paths);
           },
-          sink)) {}
+          sink, undeployed_)) {}
 
 std::vector<input::InputFile> Inputs::Expand(std::span<const std::string> paths, InputUse use) {
   input::Diagnostics problems;
@@ -265,8 +267,21 @@ std::vector<input::Document> Inputs::Read(std::span<const std::string> paths) {
   return documents;
 }
 
-void Inputs::AddPolicies(std::span<const std::string> paths) {
-  const std::vector<input::Document> documents = ReadAs(paths, InputUse::kPolicies);
+void Inputs::AddPolicies(std::span<const std::string> paths,
+                         std::span<const std::string> exceptions) {
+  std::vector<std::string> all(paths.begin(), paths.end());
+  for (const std::string& path : exceptions) {
+    const auto empty = project::EmptyDirectoryOf(path, reader_.options());
+    if (!empty) {
+      all.push_back(path);
+    } else if (!project::Exists(*empty)) {
+      base::Error warning(base::ErrorCode::kNotFound,
+                          "no exceptions were read from " + path + ": no such directory");
+      warning.hint = "correct the path, or keep a README there: Git stores no empty directory";
+      sink_.Warning(warning);
+    }
+  }
+  std::vector<input::Document> documents = ReadAs(all, InputUse::kPolicies);
   std::map<std::string_view, const input::InputFile*> files;
   for (const input::InputFile& file : streams_.back()->files()) files[file.path] = &file;
   std::set<std::string_view> policy_files;
@@ -282,6 +297,11 @@ void Inputs::AddPolicies(std::span<const std::string> paths) {
       bundles.insert(document.input);
   }
   test_data_.merge(TestDataAmong(streams_.back()->files(), documents));
+  if (left_out_) {
+    undeployed_.KeepValidations(documents, *left_out_);
+  } else {
+    for (const input::Document& document : documents) undeployed_.Report(document);
+  }
   for (const input::Document& document : documents) {
     const input::InputFile& file = *files.at(document.input);
     const bool is_bundle = file.text || bundles.contains(document.input) ||

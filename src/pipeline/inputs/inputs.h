@@ -26,6 +26,7 @@
 #include "pipeline/inputs/diagnostics.h"
 #include "pipeline/inputs/privileged_namespaces.h"
 #include "pipeline/inputs/test_source.h"
+#include "pipeline/inputs/undeployed_policies.h"
 #include "project/files/search.h"
 #include "project/git/revisions.h"
 #include "project/repository_reader.h"
@@ -96,8 +97,14 @@ class Inputs {
   void UseRegistry(const registry::Options& options);
   // Tells the registry client which images the first resources name. Rewinds the stream.
   void ExpectImages(input::DocumentStream& resources) const;
-  // Files and folders with policies, bindings and exceptions.
-  void AddPolicies(std::span<const std::string> paths);
+  // Files and folders with policies, bindings and exceptions. A folder among `exceptions` may be
+  // empty.
+  void AddPolicies(std::span<const std::string> paths,
+                   std::span<const std::string> exceptions = {});
+  // Makes AddPolicies keep only the validations of what no build includes, and nothing of the files
+  // in `left_out`. Without this call it only warns.
+  void JudgeAsDeployed(std::set<std::string> left_out) { left_out_ = std::move(left_out); }
+  const std::vector<input::Document>& undeployed() const { return undeployed_.documents(); }
   // All that AddPolicies has read, whether or not it is a policy.
   const std::vector<std::pair<input::Document, world::Given>>& policy_documents() const {
     return policy_documents_;
@@ -195,6 +202,8 @@ class Inputs {
   std::vector<std::unique_ptr<const std::string>> texts_;  // under streams
   base::Arena variant_arena_;  // holds the Flux variants of policies and lookup data
   project::RepositoryReader reader_;
+  UndeployedPolicies undeployed_{reader_, sink_};
+  std::optional<std::set<std::string>> left_out_;  // see JudgeAsDeployed
   bool keeps_exceptions_;
   bool checks_pods_;
   std::set<std::string> substituted_files_;

@@ -9,11 +9,19 @@
 
 #include "base/processors.h"
 #include "go/unix_time.h"
+#include "schema/version_table.h"
+#include "world/lookups.h"
 
 namespace portcullis::pipeline {
 
 std::size_t ThreadCount(const Options& options) {
   return options.threads != 0 ? options.threads : base::Processors();
+}
+
+void TargetClusterOf(const Options& options) {
+  if (options.scan.enabled) return;
+  schema::TargetVersion(options.kubernetes != 0 ? options.kubernetes : schema::kNewestKubernetes);
+  world::SetDefaultNamespace(options.default_namespace);
 }
 
 std::int64_t RunTime(const Options& options) {

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -117,6 +118,8 @@ struct Options {
   std::string pss;  // LEVEL[:VERSION] of the Pod Security Standards (pod_security.h)
   std::vector<std::string> exceptions;  // files with PolicyExceptions
   bool exceptions_within_resources = false;
+  // Files among the policies that no build includes, and whose validations must not count either.
+  std::set<std::string> left_out_policies;
   std::vector<std::string> payloads;  // documents of any form
   std::vector<std::string> http_payloads;
   std::vector<std::string> envoy_payloads;
@@ -182,6 +185,10 @@ struct Options {
 // Returns the time that policies see and reports carry, in nanoseconds since 1970. It is
 // `options.now` if given, and otherwise the system clock.
 std::int64_t RunTime(const Options& options);
+
+// Sets the Kubernetes version and the default namespace of the process to those of the options.
+// Call it before loading or evaluating an environment. A live cluster keeps its own version.
+void TargetClusterOf(const Options& options);
 
 // Returns the number of threads that evaluate manifests.
 std::size_t ThreadCount(const Options& options);

@@ -119,13 +119,6 @@ void ReportServerWarnings(const input::Document& document, const std::vector<std
   }
 }
 
-std::vector<std::string> Concat(const std::vector<std::string>& a,
-                                const std::vector<std::string>& b) {
-  std::vector<std::string> out = a;
-  out.insert(out.end(), b.begin(), b.end());
-  return out;
-}
-
 // Returns true for a policy that does more than validate.
 bool MayProduceObjects(const input::Document& document) {
   const policy::PolicyKind* kind = policy::FindPolicyKind(document.kind);
@@ -154,7 +147,8 @@ void Session::Load() {
   const std::vector<ClusterCrd> crds = ReadClusterKinds(options_, sink_);
   inputs_.PassOver({options_.config_file, options_.apply.baseline});
   inputs_.UseRegistry(options_.registry);
-  inputs_.AddPolicies(Concat(options_.policies, options_.exceptions));
+  inputs_.JudgeAsDeployed(options_.left_out_policies);
+  inputs_.AddPolicies(options_.policies, options_.exceptions);
   if (std::ranges::none_of(inputs_.policy_documents(),
                            [](const auto& one) { return MayProduceObjects(one.first); }))
     inputs_.reader().builds().AllowCachedCharts();

@@ -88,6 +88,7 @@ class FoundFiles {
   bool IsAccountedFor(const std::string& path) const { return accounted_.contains(path); }
   // Whether a built kustomization includes the path.
   bool IsReplaced(const std::string& path) const { return replaced_.contains(path); }
+  bool HasBuilds() const { return !replaced_.empty(); }
   // Whether the file is a template that is read as it is, because its actions are comments.
   bool HasActions(std::string_view path) const { return with_actions_.contains(path); }
   // Whether the file lies anywhere in the directory of a chart that Sort has seen.

@@ -49,12 +49,6 @@ std::string_view WithoutTrailingBlanks(std::string_view line) {
 
 }  // namespace
 
-void IgnoreRules::AddText(std::string_view text) {
-  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
-  for (const std::string_view line : Split(text, '\n'))
-    AddLine(line.substr(0, line.size() - (line.ends_with('\r') ? 1 : 0)));
-}
-
 void IgnoreRules::AddLine(std::string_view line) {
   line = WithoutTrailingBlanks(line);
   if (line.starts_with('#')) return;

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_PROJECT_FILES_IGNORE_RULES_H_
 #define PORTCULLIS_PROJECT_FILES_IGNORE_RULES_H_
 
-// The pattern language of .gitignore files, which --exclude speaks, too:
+// The patterns of --exclude, which have the language of .gitignore files:
 //
 //   *.tmp.yaml      a name at any depth       /charts     only in the folder of the rules
 //   generated/      a folder, not a file      a/**/b      any folders between, also none
@@ -18,9 +18,7 @@ namespace portcullis::project {
 
 class IgnoreRules {
  public:
-  // The lines of a .gitignore file.
-  void AddText(std::string_view text);
-  // One line of it. A line without a pattern adds nothing.
+  // A line without a pattern adds nothing.
   void AddLine(std::string_view line);
 
   enum class Verdict : std::uint8_t { kNone, kIgnored, kKept };

@@ -62,11 +62,12 @@ enum class Gap : std::uint8_t {
   kTemplate,
   // A remote chart, or a chart's dependency, was not downloaded.
   kRemoteChart,
-  // One of five cases. (1) A Flux or Argo CD release, such as a HelmRelease, was not fully checked,
+  // One of six cases. (1) A Flux or Argo CD release, such as a HelmRelease, was not fully checked,
   // and no other class applies. (2) A policy needs an object in an API version that only a
   // conversion webhook can produce. (3) A chart asks for an API that no known CRD serves. (4) A
   // policy checks Pods, but cannot see those of a custom resource. (5) An input is an empty git
-  // submodule or a Git LFS pointer.
+  // submodule or a Git LFS pointer. (6) A chart's values were not validated, because its schema
+  // refers to a URL.
   kRelease,
   // A Kustomize base was checked only as changed by an overlay, because no Flux or Argo CD release
   // deploys the base itself.

@@ -1,5 +1,6 @@
 #include "project/files/search.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <filesystem>
 #include <set>
@@ -9,12 +10,34 @@
 #include <utility>
 #include <vector>
 
+#include "input/oci_inputs.h"
 #include "input/template_names.h"
-#include "project/system/process.h"
+#include "project/files/ignored_paths.h"
 
 namespace portcullis::project {
 
 namespace fs = std::filesystem;
+
+namespace {
+
+// A filter that skips everything after the first manifest file, to find out quickly whether a
+// directory has one.
+class FirstFileFilter final : public input::FolderFilter {
+ public:
+  explicit FirstFileFilter(const SearchOptions& search) : filter_(search) {}
+
+  bool LeavesOut(const std::string& path, bool is_folder) override {
+    if (has_file_ || filter_.LeavesOut(path, is_folder)) return true;
+    has_file_ = !is_folder && input::HasManifestExtension(path) && IsFile(path);
+    return false;
+  }
+
+ private:
+  SearchFilter filter_;
+  bool has_file_ = false;
+};
+
+}  // namespace
 
 SearchFilter::SearchFilter(const SearchOptions& options)
     : exclude_folder_(AbsolutePath(options.exclude_folder)), gitignore_(options.gitignore) {
@@ -26,48 +49,6 @@ SearchFilter::SearchFilter(const SearchOptions& options)
   }
 }
 
-const SearchFilter::Folder* SearchFilter::FolderAt(const std::string& path) {
-  const auto known = folders_.find(path);
-  if (known != folders_.end()) return known->second.get();
-  const fs::path at(path);
-  const bool is_root = Exists(at / ".git");
-  const Folder* parent =
-      is_root || !at.has_relative_path() ? nullptr : FolderAt(at.parent_path().string());
-  std::unique_ptr<Folder> folder;
-  if (is_root || parent != nullptr) {
-    folder = std::make_unique<Folder>();
-    folder->name = at.filename().string();
-    folder->parent = parent;
-    folder->rules.AddText(FileText(at / ".gitignore"));
-    if (is_root) folder->repository.AddText(FileText(at / ".git/info/exclude"));
-  }
-  return folders_.emplace(path, std::move(folder)).first->second.get();
-}
-
-bool SearchFilter::IsIgnoredByGit(const std::string& parent, const std::string& name,
-                                  bool is_folder) {
-  using Verdict = IgnoreRules::Verdict;
-  std::string path = name;  // relative to `folder`
-  for (const Folder* folder = FolderAt(parent); folder != nullptr; folder = folder->parent) {
-    Verdict verdict = folder->rules.Judge(path, is_folder);
-    if (verdict == Verdict::kNone) verdict = folder->repository.Judge(path, is_folder);
-    if (verdict != Verdict::kNone) return verdict == Verdict::kIgnored;
-    path = folder->name + "/" + path;
-  }
-  return false;
-}
-
-bool SearchFilter::IsTracked(const std::string& path) {
-  const std::string root = RepositoryOf(fs::path(path).parent_path().string());
-  const auto [known, is_new] = tracked_.try_emplace(root);
-  if (is_new) {
-    auto paths =
-        PathsFromGit(root, {"ls-files", "-z", "--cached", "--ignored", "--exclude-standard"});
-    if (paths.ok()) known->second = std::move(paths).value();
-  }
-  return !known->second || HasAtOrBelow(*known->second, path);
-}
-
 bool SearchFilter::LeavesOut(const std::string& path, bool is_folder) {
   if (excludes_.empty() && !gitignore_) return false;
   const std::string name = path.substr(path.rfind('/') + 1);
@@ -75,19 +56,40 @@ bool SearchFilter::LeavesOut(const std::string& path, bool is_folder) {
   if (last_absolute_.empty() || parent != last_parent_) {
     last_parent_ = parent;
     last_absolute_ = AbsolutePath(parent);
+    last_ignored_ = gitignore_ ? IgnoredPathsFor(last_absolute_) : nullptr;
   }
   if (!excludes_.empty()) {
     const fs::path relative = (fs::path(last_absolute_) / name).lexically_relative(exclude_folder_);
     if (excludes_.Judge(relative.string(), is_folder) == IgnoreRules::Verdict::kIgnored)
       return true;
   }
-  if (!gitignore_) return false;
-  const bool is_in_ignored = partly_.contains(last_absolute_);
-  if (!is_in_ignored && !IsIgnoredByGit(last_absolute_, name, is_folder)) return false;
-  const std::string absolute = last_absolute_ + "/" + name;
-  if (!IsTracked(absolute)) return true;
-  if (is_folder) partly_.insert(absolute);
-  return false;
+  return last_ignored_ != nullptr && last_ignored_->contains(last_absolute_ + "/" + name);
+}
+
+bool SearchFilter::WouldLeaveOut(const std::string& path) {
+  return LeavesOut(path, /*is_folder=*/false) || (gitignore_ && WouldGitIgnore(path));
+}
+
+bool NamesNoFile(const std::string& path, const SearchOptions& search) {
+  if (Exists(path) && !IsDirectory(path)) return false;
+  // A glob cannot use FirstFileFilter, because the filter also sees files that the glob does not
+  // match.
+  FirstFileFilter first_file(search);
+  SearchFilter all_files(search);
+  input::FolderFilter* filter = &all_files;
+  if (IsDirectory(path)) filter = &first_file;
+  input::Diagnostics problems;
+  return input::ExpandPaths({&path, 1}, &problems, filter).empty() &&
+         std::ranges::all_of(problems, [](const input::Diagnostic& problem) {
+           return problem.error.code == base::ErrorCode::kNotFound;
+         });
+}
+
+std::optional<std::string> EmptyDirectoryOf(const std::string& path, const SearchOptions& search) {
+  const std::size_t wildcard = path.find_first_of("*?[");
+  if (wildcard == std::string::npos && input::HasManifestExtension(path)) return std::nullopt;
+  if (input::IsOciUrl(path) || !NamesNoFile(path, search)) return std::nullopt;
+  return wildcard == std::string::npos ? path : path.substr(0, path.rfind('/', wildcard) + 1) + ".";
 }
 
 void InputPaths::Add(std::span<const std::string> arguments) {
@@ -148,7 +150,8 @@ bool RepositoryFiles::IsOmitted(const std::string& path) {
       (path == working_directory_ && RepositoryOf(path).empty()))
     return known->second;
   return known->second = IsOmitted(path.substr(0, path.rfind('/'))) ||
-                         filter_.LeavesOut(path, IsDirectory(path));
+                         (Exists(path) ? filter_.LeavesOut(path, IsDirectory(path))
+                                       : filter_.WouldLeaveOut(path));
 }
 
 bool RepositoryFiles::LeavesOut(const std::string& path, bool is_folder) {

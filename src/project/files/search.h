@@ -2,14 +2,7 @@
 #define PORTCULLIS_PROJECT_FILES_SEARCH_H_
 
 // Which entries of a searched folder belong to the project: all but those that the user excludes,
-// and those that git ignores. As git does it, the .gitignore files of all folders up to the root of
-// the repository count, the nearest first, and .git/info/exclude after them. Outside of a
-// repository there is nothing that git ignores.
-//
-// Git ignores no file that it tracks, whatever patterns say; neither does this. `git` is asked for
-// these when a pattern fits for the first time.
-//
-// Each .gitignore file is read once. One thread.
+// and those that git ignores (ignored_paths.h). One thread.
 
 #include <cstdint>
 #include <map>
@@ -67,32 +60,24 @@ class SearchFilter final : public input::FolderFilter {
   explicit SearchFilter(const SearchOptions& options);
 
   bool LeavesOut(const std::string& path, bool is_folder) override;
+  // Returns true if a search would leave out this absolute path, which does not exist.
+  bool WouldLeaveOut(const std::string& path);
 
  private:
-  // A folder of a repository with what its .gitignore file says.
-  struct Folder {
-    std::string name;
-    const Folder* parent = nullptr;  // null at the root of the repository
-    IgnoreRules rules;
-    IgnoreRules repository;  // .git/info/exclude, at the root
-  };
-
-  // Null outside of a repository. `path` is absolute.
-  const Folder* FolderAt(const std::string& path);
-  bool IsIgnoredByGit(const std::string& parent, const std::string& name, bool is_folder);
-  // Whether git tracks the file, or one below the folder, although patterns fit. `path` is
-  // absolute. True if git fails, as it does in a checkout of another user.
-  bool IsTracked(const std::string& path);
-
   IgnoreRules excludes_;
   std::string exclude_folder_;
   bool gitignore_;
-  std::map<std::string, std::unique_ptr<Folder>> folders_;
-  std::map<std::string, std::optional<PathSet>> tracked_;  // in spite of patterns; by repository
-  std::set<std::string> partly_;  // ignored folders in which git tracks something
-  std::string last_parent_;       // entries of one folder come one after the other
+  std::string last_parent_;  // entries of one folder come one after the other
   std::string last_absolute_;
+  const PathSet* last_ignored_ = nullptr;  // what git ignores there; null if nothing counts
 };
+
+// Returns true if the path does not exist, or is a directory or glob without manifests.
+bool NamesNoFile(const std::string& path, const SearchOptions& search);
+// Returns the directory that the path or glob searches, if it finds no manifest there. The
+// directory need not exist, because Git does not store an empty one. Returns nothing for the name
+// of a manifest.
+std::optional<std::string> EmptyDirectoryOf(const std::string& path, const SearchOptions& search);
 
 constexpr std::uint64_t kLargestIndexedFile = std::uint64_t{8} << 20;
 

@@ -1,13 +1,13 @@
 #include "project/findings/ignores.h"
 
 #include <algorithm>
-#include <cstdio>
 #include <optional>
 #include <utility>
 
 #include "base/join.h"
 #include "base/text.h"
 #include "doc/path.h"
+#include "input/files.h"
 #include "project/system/paths.h"
 
 namespace portcullis::project {
@@ -44,19 +44,16 @@ bool IsBlankOrComment(std::string_view line) {
 
 // What stands in a file above a line, if these are only comments.
 std::string CommentsBefore(const std::string& path, std::uint32_t line) {
-  std::string out;
-  std::FILE* file = std::fopen(path.c_str(), "rbe");
-  if (file == nullptr) return out;
+  const std::string text = input::ReadStart(path);
   std::size_t start = 0;
-  for (int c = 0; line > 1 && (c = std::fgetc(file)) != EOF;) {
-    out += static_cast<char>(c);
-    if (c != '\n') continue;
-    --line;
-    if (!IsBlankOrComment(std::string_view(out).substr(start, out.size() - start - 1))) break;
-    start = out.size();
+  for (; line > 1; --line) {
+    const std::size_t end = text.find('\n', start);
+    if (end == std::string::npos ||
+        !IsBlankOrComment(std::string_view(text).substr(start, end - start)))
+      return {};
+    start = end + 1;
   }
-  std::fclose(file);
-  return line > 1 ? std::string() : out;
+  return text.substr(0, start);
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_replace.h"
 #include "base/output_file.h"
+#include "project/files/ignored_paths.h"
 #include "project/files/search.h"
 #include "project/git/revisions.h"
 #include "project/system/process.h"
@@ -149,17 +150,6 @@ void SharePath(const std::string& path, const std::string& prefix, const PathSet
   fs::create_symlink(path, target, error);
 }
 
-// Returns the line of a .gitignore file that matches only this path.
-std::string IgnoreLineFor(const std::string& path) {
-  return absl::StrReplaceAll(path, {{"\\", "\\\\"},
-                                    {"*", "\\*"},
-                                    {"?", "\\?"},
-                                    {"[", "\\["},
-                                    {" ", "\\ "},
-                                    {"\n", "?"}}) +
-         "\n";
-}
-
 }  // namespace
 
 base::Result<void> Checkout::Open(const std::string& revision, const std::string& directory) {
@@ -246,12 +236,12 @@ base::Result<void> Checkout::ShareUnversionedFiles(const std::string& repository
   // The search for manifests must skip these files in both the working tree and the checkout, even
   // if the revision does not ignore them yet.
   RepositoryFiles files{SearchOptions()};
-  std::string rules;
+  PathSet skipped;
   for (const std::string& path : shared) {
-    if (files.IsOmitted(path) && !files.IsOmitted(prefix_ + path))
-      rules += IgnoreLineFor(path.substr(repository.size()));
+    if (files.IsOmitted(path)) skipped.insert(prefix_ + path);
   }
-  return base::WriteWhole(prefix_ + repository + "/.git/info/exclude", rules);
+  SetIgnoredPaths(prefix_ + repository, std::move(skipped));
+  return {};
 }
 
 base::Result<std::string> Checkout::PathOf(const std::string& path) const {

@@ -10,10 +10,8 @@
 #include "base/join.h"
 #include "doc/accessors.h"
 #include "go/text.h"
-#include "json/json.h"
 #include "project/files/file_kind.h"
 #include "project/render/chart_features.h"
-#include "project/render/downloads.h"
 #include "project/render/policy_templates.h"
 #include "yaml/yaml.h"
 
@@ -21,6 +19,8 @@ namespace portcullis::project {
 namespace {
 
 constexpr std::string_view kSkipSchema = "--skip-schema-validation";
+// The code under which a baseline stores a release whose schema was not applied.
+constexpr std::string_view kSkippedSchema = "values-schema";
 
 // Turns the names of values files inside a downloaded chart into absolute paths.
 base::Result<void> LocateValuesFiles(const ReleasePlan::Chart& chart,
@@ -49,7 +49,7 @@ base::Result<std::string> MergeValuesFiles(const std::vector<std::string>& files
     }
     if (values->is_map()) merged = MergeValues(merged, *values, arena);
   }
-  return json::ToString(merged);
+  return yaml::ToString(merged);
 }
 
 // Returns the YAML documents in the text, without the `---` separators and without empty documents.
@@ -119,16 +119,17 @@ void RemoveTests(std::vector<RenderedText>& texts, bool is_argo) {
 class PreparedChart {
  public:
   PreparedChart(const ReleasePlan::Chart& chart, std::string directory, const std::string& shown,
-                InputUse use, ChartStore& store, BuildCache& builds)
+                InputUse use, BuildCache& builds)
       : use_(use),
         builds_(builds),
         chart_(chart),
         directory_(std::move(directory)),
         shown_(shown),
         features_(FeaturesOf(directory_)),
-        options_(chart.options) {
-    if (!store.fetches() && !features_.remote_schemas.empty())
-      options_.flags.emplace_back(kSkipSchema);
+        options_(chart.options),
+        skips_schema_(features_.has_remote_schema &&
+                      std::ranges::count(options_.flags, kSkipSchema) == 0) {
+    if (skips_schema_) options_.flags.emplace_back(kSkipSchema);
   }
 
   base::Result<Rendering> Render(bool may_lack_apis) {
@@ -140,6 +141,14 @@ class PreparedChart {
     out.lacks_dependency = lacks_dependency_;
     out.unrendered_policies = unrendered_policies_;
     if (may_lack_apis && !lacks_dependency_) out.unchecked = WhyOtherApisMayAddObjects(out.texts);
+    if (skips_schema_) {
+      out.unchecked.push_back(
+          {.gap = Gap::kRelease,
+           .code = std::string(kSkippedSchema),
+           .text = "its values.schema.json was not applied, because it refers to a URL; newer "
+                   "versions of Helm may refuse such a chart",
+           .old = {.is_unnoticed = true}});
+    }
     if (!features_.checks_install_or_upgrade || !chart_.is_upgraded) return out;
     HelmOptions upgrade = options_;
     upgrade.flags.emplace_back("--is-upgrade");
@@ -162,7 +171,7 @@ class PreparedChart {
   // only the APIs that the cluster serves, so the others are hidden. Argo CD needs no such edit,
   // because it runs `helm template` as Portcullis does.
   ChartEdits Edits() const {
-    ChartEdits edits{{}, chart_.build_metadata};
+    ChartEdits edits{{}, chart_.build_metadata, features_.needs_final_newlines};
     if (!chart_.is_upgraded) return edits;
     for (const std::string& api : features_.builtin_versions) {
       if (std::ranges::count(options_.api_versions, api) == 0) edits.unserved_apis.insert(api);
@@ -170,30 +179,12 @@ class PreparedChart {
     return edits;
   }
 
-  base::Result<std::vector<RenderedText>> Template(const HelmOptions& options) const {
-    PC_ASSIGN(const std::string text, builds_.Template(directory_, features_, options));
-    return SplitBySource(text, shown_);
-  }
-
-  // Returns true if Helm's failure must come from a values schema that refers to URLs, because the
-  // chart renders without schema validation.
-  bool FailsOnRemoteSchema(HelmOptions options) const {
-    if (features_.remote_schemas.empty() || std::ranges::count(options.flags, kSkipSchema) != 0)
-      return false;
-    options.flags.emplace_back(kSkipSchema);
-    return Template(options).ok();
-  }
-
-  // Renders the chart. The error is kRefused if Helm rejects the chart, and kIo if the cause may be
-  // a network outage.
+  // Renders the chart. The error is kRefused if Helm rejects the chart.
   base::Result<std::vector<RenderedText>> RunHelm(const HelmOptions& options) const {
-    auto texts = Template(options);
-    if (!texts.ok() && FailsOnRemoteSchema(options)) {
-      if (!std::ranges::all_of(features_.remote_schemas, HasLastingAnswer)) return texts;
-      texts = Template(options);  // an outage may just have ended
-    }
-    if (texts.ok() || texts.error().code != base::ErrorCode::kIo) return texts;
-    return base::Error(base::ErrorCode::kRefused, texts.error().message);
+    const auto text = builds_.Template(directory_, features_, options);
+    if (text.ok()) return SplitBySource(*text, shown_);
+    if (text.error().code != base::ErrorCode::kIo) return text.error();
+    return base::Error(base::ErrorCode::kRefused, text.error().message);
   }
 
   base::Result<std::vector<RenderedText>> RenderWith(const HelmOptions& options) {
@@ -257,6 +248,8 @@ class PreparedChart {
   const std::string& shown_;
   ChartFeatures features_;
   HelmOptions options_;
+  // True if the chart's schema is left out although the release does not ask for that.
+  bool skips_schema_;
   TemporaryDirectory scratch_;
   bool lacks_dependency_ = false;
   // The policy templates that the latest call of RenderWith left out.
@@ -280,14 +273,14 @@ base::Result<Rendering> RenderPlannedChart(ReleasePlan::Chart chart, const std::
   TemporaryDirectory scratch;
   auto directory = store.Prepare(chart.directory, defaults, scratch);
   if (directory.ok())
-    return PreparedChart(chart, *directory, shown, use, store, builds).Render(may_lack_apis);
+    return PreparedChart(chart, *directory, shown, use, builds).Render(may_lack_apis);
   if (directory.error().code != base::ErrorCode::kUnsupported) return directory.TakeError();
   // A dependency is unavailable, so the chart is rendered with a placeholder for it. The values may
   // turn the dependency off, and the chart's own templates may not need it.
   TemporaryDirectory other;
   PC_ASSIGN(const std::string copy,
             store.Prepare(chart.directory, defaults, other, /*stands_in=*/true));
-  auto rendering = PreparedChart(chart, copy, shown, use, store, builds).Render(may_lack_apis);
+  auto rendering = PreparedChart(chart, copy, shown, use, builds).Render(may_lack_apis);
   if (rendering.ok() ? !rendering->lacks_dependency
                      : rendering.error().code == base::ErrorCode::kNotFound)
     return rendering;
@@ -299,7 +292,9 @@ base::Result<Rendering> RenderPlannedChart(ReleasePlan::Chart chart, const std::
     text += ". Without it: " + rendering.error().message;
     rendering = Rendering{.texts = {}, .lacks_dependency = true};
   }
-  rendering->unchecked = {{Gap::kRemoteChart, code, text}};
+  std::vector<UncheckedReason>& unchecked = rendering->unchecked;
+  std::erase_if(unchecked, [](const UncheckedReason& one) { return one.code != kSkippedSchema; });
+  unchecked.insert(unchecked.begin(), {Gap::kRemoteChart, code, text});
   return rendering;
 }
 

@@ -147,7 +147,7 @@ bool FluxValues::Add(const Value& reference, std::string_view text) {
 
 void FluxValues::AddTo(HelmOptions& options) {
   const Value all = MergeValues(merged_, inline_, arena_);
-  options.values.push_back(json::ToString(all));
+  options.values.push_back(yaml::ToString(all));
   // Integers are also passed with `--set`, because Helm reads the numbers in a values file as
   // floats, which templates print and compare differently.
   for (const Integer& integer : integers_) {

@@ -179,6 +179,13 @@ const std::vector<GitOpsIndex::Object>& GitOpsIndex::ObjectsIn(const input::Inpu
   return objects;
 }
 
+void GitOpsIndex::ReadOutsideKustomizations(const std::string& repository) {
+  for (const input::InputFile& file : files_.Outside(repository)) {
+    if (IsKustomizationName(file.path))
+      graph_.KustomizationIn(file.path.substr(0, file.path.rfind('/')));
+  }
+}
+
 const std::vector<GitOpsIndex::Object>& GitOpsIndex::OutsideObjects(const std::string& repository) {
   const auto [known, is_new] = outside_.try_emplace(repository);
   if (!is_new) return known->second;

@@ -83,6 +83,9 @@ class GitOpsIndex {
   const Object* Find(std::string_view kind, std::string_view name, const input::Document& from,
                      std::string_view ns = {});
 
+  // Adds the kustomizations outside the inputs to the graph. They tell which files are patches or
+  // data rather than manifests, and they may correct invalid fields of the inputs.
+  void ReadOutsideKustomizations(const std::string& repository);
   // Returns the Flux and Argo CD objects outside the inputs, unpatched. Helm templates are skipped.
   const std::vector<Object>& OutsideObjects(const std::string& repository);
   // Returns true if the index has met an error while parsing this file.

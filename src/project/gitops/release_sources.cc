@@ -103,7 +103,7 @@ class SourceFinder {
     effects.changes_objects = !ArgoEdits(options, unsupported).empty() || !unsupported.empty();
     const Value recurse = FieldAt(source, {"directory", "recurse"});
     const bool recurses = added_.changes_objects || (recurse.is_bool() && recurse.as_bool());
-    const std::string_view url = source.StringAt("repoURL");
+    const std::string_view url = moves_source_ ? std::string_view() : source.StringAt("repoURL");
     for (const std::string& path : PathsFor(source.StringAt("path"))) {
       // A source without a path names a remote chart, or only provides values files.
       if (path.empty()) continue;

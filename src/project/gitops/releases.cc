@@ -9,7 +9,6 @@
 
 #include "functions/crypto.h"
 #include "input/document_stream.h"
-#include "json/json.h"
 #include "project/discovery/found_files.h"
 #include "project/gitops/application_sets.h"
 #include "project/gitops/argo_source.h"
@@ -18,6 +17,7 @@
 #include "project/gitops/release_fields.h"
 #include "project/graph/build.h"
 #include "project/graph/graph.h"
+#include "yaml/yaml.h"
 
 namespace portcullis::project {
 namespace {
@@ -445,7 +445,7 @@ class ReleasePlanner {
         return;
     }
     const Value* object = doc::Member(helm, "valuesObject");
-    options.values.push_back(object != nullptr ? json::ToString(*object)
+    options.values.push_back(object != nullptr ? yaml::ToString(*object)
                                                : std::string(helm.StringAt("values")));
     for (const Value& parameter : doc::Items(helm, "parameters"))
       options.flags.push_back(ArgoSetFlag(parameter));

@@ -26,7 +26,7 @@ namespace {
 
 // This version is part of every cache key. Change it whenever Portcullis starts to build the same
 // inputs differently.
-constexpr std::string_view kBuildFormat = "5";
+constexpr std::string_view kBuildFormat = "6";
 
 constexpr std::string_view kUnrestrictedFlag = "--load-restrictor=LoadRestrictionsNone";
 

@@ -17,6 +17,7 @@
 #include "go/encoding.h"
 #include "json/json.h"
 #include "project/render/charts.h"
+#include "project/render/render.h"
 #include "schema/schema.h"
 #include "yaml/yaml.h"
 
@@ -72,16 +73,23 @@ void AddChartFile(const std::string& path, std::string text, ChartFiles& files, 
   }
 }
 
-// Edits the templates in `chart`, which must be a copy, so that `.APIVersions.Has` is false for
-// `apis`.
-base::Result<void> HideApis(const std::string& chart, const std::set<std::string>& apis) {
-  for (auto& [path, text] : ReadChartFiles(chart)) {
+bool IsUnendedValuesFile(std::string_view path, std::string_view text) {
+  return FileNameOf(path) == "values.yaml" && NeedsFinalNewline(text);
+}
+
+// Edits the files in `chart`, which must be a copy, so that `.APIVersions.Has` is false for `apis`,
+// and so that Helm reads each values.yaml to its end.
+base::Result<void> EditChartFiles(const std::string& chart, const std::set<std::string>& apis) {
+  ChartFiles files = ReadChartFiles(chart);
+  if (IsFile(chart + "/values.yaml")) files["values.yaml"] = FileText(chart + "/values.yaml");
+  for (auto& [path, text] : files) {
     const std::string original = text;
     const std::vector<std::string_view> asked = ApisQueriedIn(original);
     for (auto api = asked.rbegin(); api != asked.rend(); ++api) {
       if (apis.contains(std::string(*api)))
         text.insert(static_cast<std::size_t>(api->data() - original.data()), "unserved/");
     }
+    if (IsUnendedValuesFile(path, text)) text += '\n';
     const std::filesystem::path file = chart + "/" + path;
     if (text == original && Exists(file)) continue;
     std::error_code error;
@@ -122,13 +130,15 @@ void AddSchemaReferences(const doc::Value& schema, ChartFeatures& features) {
     const std::string_view reference = schema.StringAt(key);
     const std::string_view document = reference.substr(0, reference.find('#'));
     features.has_external_schema |= !document.empty();
-    if (document.starts_with("http")) features.remote_schemas.emplace(document);
+    features.has_remote_schema |= document.starts_with("http");
   }
   // Helm has the standard dialects built in, and downloads any other.
   const std::string_view dialect = schema.StringAt("$schema");
-  features.has_external_schema |= !dialect.empty() &&
-                                  !dialect.starts_with("http://json-schema.org/") &&
-                                  !dialect.starts_with("https://json-schema.org/");
+  if (dialect.empty() || dialect.starts_with("http://json-schema.org/") ||
+      dialect.starts_with("https://json-schema.org/"))
+    return;
+  features.has_external_schema = true;
+  features.has_remote_schema |= dialect.starts_with("http");
 }
 
 void AddValuesSchema(std::string_view text, ChartFeatures& features) {
@@ -138,10 +148,8 @@ void AddValuesSchema(std::string_view text, ChartFeatures& features) {
   // Helm may still be able to parse this schema, so its URLs are found in the text. Helm must not
   // download anything that the user has not allowed.
   features.has_external_schema = true;
-  for (const std::string_view reference : QuotedAfter(text, "\"$ref\"")) {
-    if (reference.starts_with("http"))
-      features.remote_schemas.emplace(reference.substr(0, reference.find('#')));
-  }
+  for (const std::string_view reference : QuotedAfter(text, "\"$ref\""))
+    features.has_remote_schema |= reference.starts_with("http");
 }
 
 }  // namespace
@@ -165,7 +173,9 @@ ChartFiles ReadChartFiles(const std::string& chart) {
 
 ChartFeatures FeaturesOf(const std::string& chart) {
   ChartFeatures features;
+  features.needs_final_newlines = NeedsFinalNewline(FileText(chart + "/values.yaml"));
   for (const auto& [path, text] : ReadChartFiles(chart)) {
+    features.needs_final_newlines |= IsUnendedValuesFile(path, text);
     if (FileNameOf(path) == "values.schema.json") AddValuesSchema(text, features);
     for (const char* name : {".IsUpgrade", ".IsInstall"})
       features.checks_install_or_upgrade |= text.find(name) != std::string::npos;
@@ -182,11 +192,12 @@ ChartFeatures FeaturesOf(const std::string& chart) {
 
 base::Result<std::string> EditChart(const std::string& chart, const ChartEdits& edits,
                                     TemporaryDirectory& scratch) {
-  if (edits.unserved_apis.empty() && edits.build_metadata.empty()) return chart;
+  const bool edits_files = !edits.unserved_apis.empty() || edits.adds_final_newlines;
+  if (!edits_files && edits.build_metadata.empty()) return chart;
   PC_ASSIGN(std::string copy, scratch.Path());
   copy.append("/").append(FileNameOf(AbsolutePath(chart)));
   PC_TRY(CopyChart(chart, copy));
-  if (!edits.unserved_apis.empty()) PC_TRY(HideApis(copy, edits.unserved_apis));
+  if (edits_files) PC_TRY(EditChartFiles(copy, edits.unserved_apis));
   if (!edits.build_metadata.empty())
     PC_TRY(SetBuildMetadata(copy + "/Chart.yaml", edits.build_metadata));
   return copy;

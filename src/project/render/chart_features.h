@@ -20,10 +20,12 @@ using ChartFiles = std::map<std::string, std::string>;  // texts, by their path 
 ChartFiles ReadChartFiles(const std::string& chart);
 
 struct ChartFeatures {
-  // The URLs that a values.schema.json refers to with `$ref`.
-  std::set<std::string> remote_schemas;
+  // True if a values.schema.json refers to a URL, which Helm would download or refuse.
+  bool has_remote_schema = false;
   // True if a values.schema.json may refer to any other document, on a server or on this machine.
   bool has_external_schema = false;
+  // True if the values.yaml of the chart or of a subchart NeedsFinalNewline (render.h).
+  bool needs_final_newlines = false;
   // True if a template reads `.Release.IsUpgrade` or `.Release.IsInstall`.
   bool checks_install_or_upgrade = false;
   // The custom APIs that templates look for in `.Capabilities`, such as `monitoring.coreos.com/v1`.
@@ -41,6 +43,8 @@ struct ChartEdits {
   std::set<std::string> unserved_apis;
   // The suffix to give the chart's version, as in `1.0.0+SUFFIX`.
   std::string build_metadata;
+  // If true, each values.yaml that needs a final newline gets one.
+  bool adds_final_newlines = false;
 };
 
 // Returns the directory to render: `chart` if `edits` is empty, or else an edited copy in

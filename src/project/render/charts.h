@@ -79,7 +79,6 @@ class ChartStore {
                                     const std::optional<std::string>& values,
                                     TemporaryDirectory& scratch, bool stands_in = false);
   Graph& graph() const { return graph_; }
-  bool fetches() const { return fetches_; }
   // The text that a stub chart renders. If it appears in the output, the missing dependency is
   // enabled.
   static constexpr std::string_view kStandInMark = "portcullis-unfetched-dependency";

@@ -129,9 +129,4 @@ bool IsRefusedByRepository(const ChartReference& chart, bool plain_http) {
                                                 : IsRefusedByIndex(chart);
 }
 
-bool HasLastingAnswer(const std::string& url) {
-  const net::HttpResponse response = AskServer(url, url);
-  return response.status == 200 || IsRefusal(response);
-}
-
 }  // namespace portcullis::project

@@ -11,7 +11,6 @@
 #include "doc/edit.h"
 #include "input/document_stream.h"
 #include "input/files.h"
-#include "json/json.h"
 #include "project/files/file_kind.h"
 #include "project/graph/build.h"
 #include "project/render/render.h"
@@ -150,7 +149,7 @@ base::Result<std::string> BuildInPlace(Graph& graph, const std::string& original
                        doc::WithEntry(arena, Value::EmptyMap(), "path", Value::String(kNoSchemas)));
   }
   PC_TRY(base::WriteWhole((directory / kKustomizationNames[0]).string(),
-                          json::ToString(kustomization)));
+                          yaml::ToString(kustomization)));
   return RenderKustomization(directory.string(), flags);
 }
 

@@ -90,6 +90,11 @@ std::vector<RenderedText> SplitBySource(std::string_view text, const std::string
   return out;
 }
 
+bool NeedsFinalNewline(std::string_view values) {
+  constexpr std::size_t kHelmBuffer = 4096;
+  return values.substr(values.rfind('\n') + 1).size() >= kHelmBuffer;
+}
+
 std::vector<std::string> HelmArguments(const std::string& folder, const HelmOptions& options) {
   const std::string name = std::filesystem::path(AbsolutePath(folder)).filename().string();
   std::vector<std::string> words = {
@@ -107,14 +112,25 @@ base::Result<std::string> RunHelmTemplate(const std::string& folder, const HelmO
   const std::string& release = arguments.front();
   std::vector<std::string> words = {"helm", "template", "--include-crds", release,
                                     FolderWord(folder)};
-  for (const std::string& file : options.values_files) words.push_back("--values=" + file);
   TemporaryDirectory scratch;
-  for (const std::string& values : options.values) {
+  const auto add_values = [&](const std::string& values) -> base::Result<void> {
     PC_ASSIGN(std::string file, scratch.Path());
     file += "/values-" + std::to_string(words.size()) + ".yaml";
-    PC_TRY(base::WriteWhole(file, values));
     words.push_back("--values=" + file);
+    return base::WriteWhole(file, NeedsFinalNewline(values) ? values + "\n" : values);
+  };
+  for (const std::string& file : options.values_files) {
+    input::Encoding encoding = input::Encoding::kUtf8;
+    const std::string values =
+        IsFile(file) ? input::ReadWhole({.path = file}, &encoding).value_or("") : "";
+    // Other files are passed by name, so that Helm's errors name them.
+    if (NeedsFinalNewline(values) || encoding == input::Encoding::kUtf16) {
+      PC_TRY(add_values(values));
+    } else {
+      words.push_back("--values=" + file);
+    }
   }
+  for (const std::string& values : options.values) PC_TRY(add_values(values));
   words.insert(words.end(), arguments.begin() + 1, arguments.end());
   auto text = RunTool(words);
   if (!text.ok()) return RenderError(text.TakeError(), folder, "helm");

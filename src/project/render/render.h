@@ -38,12 +38,16 @@ struct HelmOptions {
   std::string release;  // empty: the name of the chart's directory
   std::string ns;
   std::vector<std::string> values_files;
-  std::vector<std::string> values;  // YAML or JSON texts
+  std::vector<std::string> values;  // YAML texts
   std::vector<std::string> flags;   // --set=KEY=VALUE
   // What `.Capabilities` holds. Empty: Helm's defaults.
   std::string kube_version = {};
   std::vector<std::string> api_versions = {};
 };
+
+// Returns true if Helm may lose the last line of these values unless a newline is added. Helm 4.0
+// to 4.2 drop a last line without a newline if its length is a multiple of 4,096 bytes.
+bool NeedsFinalNewline(std::string_view values);
 
 // Returns the release's name, followed by the flags that `options` gives Helm besides its values.
 std::vector<std::string> HelmArguments(const std::string& folder, const HelmOptions& options);
