@@ -441,6 +441,14 @@ class Expiry(Scenario):
             self.cli("apply policy.yaml -r app.yaml -e e.yaml --now 2030-01-30T23:59:59Z", 0, "skip: 2")
             self.cli("apply policy.yaml -r app.yaml -e e.yaml --now 2030-01-31T00:00:00Z", 1, "fail: 2")
 
+    def test_a_created_classic_exception_expires(self):
+        self.write("policy.yaml", classic("p", validate={"deny": {}}))
+        self.write("app.yaml", pod("web"))
+        command = "create exception e --namespace x --policy-rules p,main --any kind=Pod,name=web --expires 4h"
+        self.write("e.yaml", self.cli(f"{command} --now {NOW}", 0, "cleanup.kyverno.io/ttl"))
+        self.cli("apply policy.yaml -r app.yaml -e e.yaml --now 2030-01-01T03:59:00Z", 0, "skip: 1")
+        self.cli("apply policy.yaml -r app.yaml -e e.yaml --now 2030-01-01T04:01:00Z", 1, "fail: 1")
+
     def test_create_refuses_what_would_not_work(self):
         self.cli("create exception e f --policy p --any name=a", 2, "portcullis create exception --help")
         self.cli(
@@ -456,7 +464,6 @@ class Expiry(Scenario):
             ("--policy p --condition 1+", "Syntax error"),
             ("--policy p --any name=*a", "wildcard"),
             ("--policy p --any name=a --expires soon", "--expires"),
-            ("--policy-rules p,r --expires 1h", "classic exception"),
             ("--policy-rules p,r", "pass --any or --all"),
         ):
             self.cli("create exception e " + flags, 2, text)

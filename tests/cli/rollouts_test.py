@@ -69,14 +69,28 @@ class Rollouts(Scenario):
         by_controller = native("sender", "request.userInfo.username.endsWith(':replicaset-controller')")
         self.given(FENCE + by_controller, workload())
         self.cli(GATE + " --strict", 0, "pass: 2")
-        self.given([FENCE[0], with_spec(FENCE[1], validationActions=["Audit"])], BAD)
-        self.silent()
-        self.cli(GATE + " --strict", 0, "fail: 0")
 
-    def test_workloads_that_start_no_pods(self):
+    def test_the_flag_names_the_workloads_that_an_audit_will_stop(self):
+        audits = [with_spec(FENCE[1], validationActions=[action]) for action in ("Audit", "Warn")]
+        kyverno = with_spec(validating("fence", NO_PID), autogen=PODS_ONLY, validationActions=["Audit"])
+        pattern = without_autogen(classic("fence", validate={"pattern": {"spec": {"=(hostPID)": False}}}))
+        others = [[kyverno], [with_spec(pattern, validationFailureAction="Audit")]]
+        for policies in [[FENCE[0], binding] for binding in audits] + others:
+            self.given(policies, BAD, workload("CronJob", "nightly", hostPID=True), workload(name="good"))
+            self.silent(gate=1)
+            results = {name: result for _, name, result in self.verdicts(GATE, 1)}
+            self.assertEqual(results, {"good": "pass", "nightly": "fail", "web": "fail"})
+            self.cli(GATE + " --audit-warn", 0, "once this is enforced", "warn: 2")
+
+    def test_workloads_that_start_no_pods_today(self):
         idle = [("Deployment", {"replicas": 0}), ("Deployment", {"paused": True}), ("CronJob", {"suspend": True})]
         idle += [("Job", {"parallelism": 0})]
         self.given(FENCE, *(workload(kind, f"w{i}", spec, hostPID=True) for i, (kind, spec) in enumerate(idle)))
+        self.reported("w0", "w1", "w2", "w3")
+        finished = {"status": {"conditions": [{"type": "Complete", "status": "True"}]}}
+        self.given(
+            FENCE, workload("Job", hostPID=True) | finished, workload("Job", "w", {"completions": 0}, hostPID=True)
+        )
         self.silent()
         self.given(FENCE, BAD)
         self.silent("--operation DELETE")

@@ -218,12 +218,6 @@ class Scaffold {
       error_ = "--condition needs --policy: a classic exception has no CEL";
     if (!All("any").empty() && !All("all").empty())
       error_ = "a classic exception takes either --any or --all";
-    // A classic exception without --container cannot expire by itself. It ends only when a
-    // controller deletes it.
-    if (!One("expires").empty() && !IsForContainers())
-      error_ =
-          "--expires needs --policy or --container: give another classic exception the label "
-          "cleanup.kyverno.io/ttl";
     if (const auto end = go::ParseUnixNanoseconds(Expiry("never"))) {
       Set(root_, {"metadata", "labels", std::string(policy::kyverno::kTtlLabel)},
           policy::kyverno::TtlLabelAfter(*end, 0));

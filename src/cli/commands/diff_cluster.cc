@@ -2,6 +2,8 @@
 // evaluate each object, so changes in a busy cluster do not show up as differences.
 
 #include <algorithm>
+#include <functional>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
@@ -10,11 +12,10 @@
 #include <utility>
 #include <vector>
 
-#include "apiserver/complete.h"
 #include "cli/commands/diff_side.h"
-#include "go/time.h"
 #include "kube/reflector.h"
 #include "pipeline/cluster/live_cluster.h"
+#include "pipeline/cluster/next_pods.h"
 #include "pipeline/cluster/workloads.h"
 #include "report/findings.h"
 
@@ -49,22 +50,14 @@ class ClusterSide {
     return std::nullopt;
   }
 
-  // Returns this side's admission decision. If `server` is set, the object is treated as new, and
-  // gets its generated name and UID between mutation and validation. engine::Options::server is not
-  // used for this, because it would also run admission plugins, which need PriorityClasses that
-  // this side has not read.
+  // Returns this side's admission decision. If `creator` is set, the object is treated as new.
   std::optional<search::Decision> Decide(match::AdmissionRequest request,
-                                         const apiserver::ServerFacts* server) {
+                                         const pipeline::NextPods* creator) {
     base::Arena arena;
-    auto answer =
-        Evaluate(request, server == nullptr ? engine::Part::kAll : engine::Part::kMutation);
-    if (server != nullptr && answer && answer->allowed) {
-      request.object = doc::DeepCopy(arena, answer->object);
-      request.object =
-          apiserver::CompleteForValidation(request, side_.session().types(), arena, *server);
-      request.name = kube::MetadataField(request.object, "name");
-      answer = Evaluate(request, engine::Part::kValidation);
-    }
+    const auto answer =
+        creator == nullptr
+            ? Evaluate(request)
+            : creator->Admit(request, std::bind_front(&ClusterSide::Evaluate, this), arena);
     if (!answer) return std::nullopt;
     search::Decision decision = search::DecisionOf(*answer, request.object, answer->object);
     MaskDecision(secrets(), decision);
@@ -112,26 +105,24 @@ class ClusterComparison {
         before_(before),
         after_(after),
         facts_(session_.request_facts()),
-        now_(go::FormatRfc3339({RunTime(after.args()) / 1'000'000'000, 0})) {}
+        next_pods_(*session_.cluster(), RunTime(after.args())) {}
 
   std::vector<BlockedWorkload> Run() {
     std::map<std::string, background::ResourcePtr> kinds;
     for (ClusterSide* side : {&before_, &after_}) {
       for (const background::ResourcePtr& kind : side->Kinds()) kinds.emplace(kind->name(), kind);
     }
-    for (const auto& [name, kind] : kinds) matched_.insert(name);
+    std::vector<background::ResourcePtr> listed;
+    for (const auto& [name, kind] : kinds) {
+      matched_.insert(name);
+      listed.push_back(kind);
+    }
     // A policy that matches only Pods admits a workload but may deny its Pods, so list the
     // workloads too.
-    if (matched_.contains("pods") || matched_.contains("jobs.batch")) {
-      for (const pipeline::WorkloadKind& workload : pipeline::kWorkloadKinds) {
-        const auto kind =
-            session_.cluster()->client().resources()->FindKind(workload.api_version, workload.kind);
-        if (kind != nullptr) kinds.emplace(kind->name(), kind);
-      }
+    if (pipeline::HasPodsOrJobs(listed)) {
+      std::ranges::move(pipeline::WorkloadKindsBesides(*session_.cluster(), listed),
+                        std::back_inserter(listed));
     }
-    std::vector<background::ResourcePtr> listed;
-    listed.reserve(kinds.size());
-    for (const auto& [name, kind] : kinds) listed.push_back(kind);
     session_.cluster()->ForEachObjectOf(listed, std::bind_front(&ClusterComparison::Visit, this));
     // For other owners, such as an operator's resources, no Pod template was read. They count as
     // blocked if the new policies would deny one of their running Pods.
@@ -155,14 +146,12 @@ class ClusterComparison {
     if (!pipeline::IsWorkload(object)) return;
     const std::string name = report::IdOf(object).ToString();
     workloads_.insert(name);
-    for (const pipeline::Replacement& next : pipeline::ReplacementsOf(object, arena_)) {
-      engine::ManifestOptions options;
-      options.facts.user_info = next.user_info;
-      const auto request = engine::RequestOf(session_.snapshot(), next.object, {}, arena_, options);
-      if (!request.ok()) continue;
+    for (auto next = pipeline::FirstObjectOf(object, arena_); next;
+         next = pipeline::NextObjectOf(next->object, arena_)) {
+      const auto request = next_pods_.RequestFor(*next, arena_);
+      if (!request) continue;
       has_previews_ = true;
-      const apiserver::ServerFacts server = apiserver::OfflineFacts(*request, now_, arena_);
-      if (auto denial = NewDenial(*request, &server))
+      if (auto denial = NewDenial(*request, &next_pods_))
         blocked_.try_emplace(name, std::move(*denial));
     }
   }
@@ -188,10 +177,10 @@ class ClusterComparison {
   // Returns the decision of the new policies if they deny a request that the old policies admit,
   // and otherwise nullopt.
   std::optional<search::Decision> NewDenial(const match::AdmissionRequest& request,
-                                            const apiserver::ServerFacts* server = nullptr) {
-    std::optional<search::Decision> after = after_.Decide(request, server);
+                                            const pipeline::NextPods* creator = nullptr) {
+    std::optional<search::Decision> after = after_.Decide(request, creator);
     if (!after || after->admission != search::Admission::kDenied) return std::nullopt;
-    const std::optional<search::Decision> before = before_.Decide(request, server);
+    const std::optional<search::Decision> before = before_.Decide(request, creator);
     if (!before || before->admission == search::Admission::kDenied) return std::nullopt;
     return after;
   }
@@ -200,7 +189,7 @@ class ClusterComparison {
   ClusterSide before_;
   ClusterSide after_;
   engine::RequestFacts facts_;
-  std::string now_;
+  pipeline::NextPods next_pods_;
   base::Arena arena_;
   std::set<std::string> matched_;    // API resources that the policies match
   std::set<std::string> workloads_;  // workloads whose template was read

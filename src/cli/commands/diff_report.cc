@@ -282,7 +282,7 @@ std::string DiffText(const DiffReport& diff, const report::Style& style, std::si
   }
   if (const std::size_t count = diff.shown_workloads().size(); count != 0) {
     out += (out.empty() ? "" : "\n") +
-           style.Bold(std::to_string(count) + (diff.workloads.empty() ? "" : " running") +
+           style.Bold(std::to_string(count) +
                       (count == 1 ? " workload could no longer replace its Pods"
                                   : " workloads could no longer replace their Pods")) +
            "\n";

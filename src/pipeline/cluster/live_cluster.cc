@@ -288,17 +288,30 @@ bool LiveCluster::Evaluates(const PolicyEntry& policy) const {
           policy.Has(RuleType::kMutate));
 }
 
-std::vector<ResourcePtr> LiveCluster::KindsOf(const PolicyFilter& wanted) {
+std::vector<match::Rule> LiveCluster::RulesOf(const PolicyFilter& wanted) {
   const auto served = client_.resources();
   std::vector<match::Rule> rules;
   for (const engine::PolicySet::Member& family : view_.catalog->snapshot().policies->families()) {
     for (std::size_t i = 0; i < family.set->size(); ++i) {
       const PolicyEntry* policy = view_.catalog->Find(family.set->info(i));
-      if (policy == nullptr || !wanted(*policy)) continue;
-      AddScanRules(*policy, family.set->index_entry(i), *served, rules);
-      if (const std::string problem = policy->versions->Problem(*served); !problem.empty())
-        sink_.Advice({base::ErrorCode::kNotFound, policy->Describe() + " " + problem});
+      if (policy != nullptr && wanted(*policy))
+        AddScanRules(*policy, family.set->index_entry(i), *served, rules);
     }
+  }
+  return rules;
+}
+
+std::vector<ResourcePtr> LiveCluster::MatchedKinds(const PolicyFilter& wanted) {
+  return client_.resources()->Matching(RulesOf(wanted), /*lists_only=*/true);
+}
+
+std::vector<ResourcePtr> LiveCluster::KindsOf(const PolicyFilter& wanted) {
+  const auto served = client_.resources();
+  const std::vector<match::Rule> rules = RulesOf(wanted);
+  for (const PolicyEntry& policy : view_.catalog->policies()) {
+    if (!wanted(policy)) continue;
+    if (const std::string problem = policy.versions->Problem(*served); !problem.empty())
+      sink_.Advice({base::ErrorCode::kNotFound, policy.Describe() + " " + problem});
   }
   for (const std::string& name : served->discovery().stale_groups()) {
     const auto may_match = [&](const match::Rule& rule) {
@@ -356,6 +369,23 @@ bool LiveCluster::List(const ApiResource& resource, const Visit& visit) {
     sink_.console().ShowProgress(report::PrintableLine(resource.name()) + ": " +
                                  std::to_string(objects_ - before) + " read\n");
   return is_complete;
+}
+
+void LiveCluster::ListForNextPods(const ApiResource& resource, const std::string& selector,
+                                  const Visit& visit) {
+  for (const std::string& ns : namespaces_) {
+    auto listed = client_.List(
+        resource, {.ns = ns, .label_selector = selector, .page_size = options_.scan.page_size},
+        [&](const Value& object) {
+          visit(resource, object);
+          return true;
+        });
+    if (listed.ok()) continue;
+    base::Error error = listed.TakeError();
+    error.hint = "without these objects, the next Pods of workloads are not fully checked";
+    sink_.Add(error, error.code == base::ErrorCode::kForbidden ? input::Severity::kWarning
+                                                               : input::Severity::kError);
+  }
 }
 
 bool LiveCluster::ForEachObject(const PolicyFilter& wanted, const Visit& visit) {

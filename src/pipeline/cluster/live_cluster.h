@@ -58,9 +58,15 @@ class LiveCluster : public std::enable_shared_from_this<LiveCluster> {
   // objects.
   std::vector<background::ResourcePtr> KindsOf(const PolicyFilter& wanted);
   bool ForEachObjectOf(const std::vector<background::ResourcePtr>& kinds, const Visit& visit);
+  // Works like KindsOf, but does not report the kinds that the cluster cannot serve.
+  std::vector<background::ResourcePtr> MatchedKinds(const PolicyFilter& wanted);
   // Visits the objects of one kind in the selected namespaces. Returns false if a list request
   // failed.
   bool List(const background::ApiResource& resource, const Visit& visit);
+  // Works like List for a kind that is needed only to predict the next Pods of workloads. If the
+  // user may not list it, that is only a warning.
+  void ListForNextPods(const background::ApiResource& resource, const std::string& selector,
+                       const Visit& visit);
   // Returns true if the namespaces, names and shard given on the command line include the object.
   bool Selects(std::string_view ns, std::string_view name) const;
   // Counts an object, and shows the progress every few seconds.
@@ -75,6 +81,8 @@ class LiveCluster : public std::enable_shared_from_this<LiveCluster> {
   using StoredObjects = std::vector<std::shared_ptr<const controllers::ClusterObject>>;
   // Adds the cluster's CRDs, policies and exceptions to `inputs`, and returns the CRDs.
   StoredObjects AddDefinitions(Inputs& inputs);
+  // Returns the rules of the `wanted` policies that a stored object can match.
+  std::vector<match::Rule> RulesOf(const PolicyFilter& wanted);
   void LoadSettings();
   void ChooseNamespaces();
   bool IsInShard(std::string_view ns, std::string_view name) const;

@@ -37,18 +37,20 @@ Value ControllerReference(const Value& object) {
   return {};
 }
 
-// Returns true unless the workload is scaled to zero, suspended, finished or being deleted.
-bool IsRunningWorkload(const Value& workload) {
+// Returns false if the workload will never start another Pod. One that is scaled to zero, paused or
+// suspended still may, because an autoscaler or a queue undoes that without a review.
+bool MayStartPods(const Value& workload) {
   const Value spec = MapAt(workload, "spec");
   const Value status = MapAt(workload, "status");
   const auto ends_job = [](const Value& condition) {
     const std::string_view type = condition.StringAt("type");
     return (type == "Complete" || type == "Failed") && condition.StringAt("status") == "True";
   };
-  return !HasValue(spec, "replicas", Value::Int(0)) &&
-         !HasValue(spec, "parallelism", Value::Int(0)) &&
-         !HasValue(spec, "completions", Value::Int(0)) &&
-         !HasValue(spec, "suspend", Value::Bool(true)) &&
+  // An operator keeps its old revisions as empty ReplicaSets, as a Deployment does.
+  const bool is_old_revision = workload.StringAt("kind") == "ReplicaSet" &&
+                               HasValue(spec, "replicas", Value::Int(0)) &&
+                               ControllerReference(workload).is_map();
+  return !is_old_revision && !HasValue(spec, "completions", Value::Int(0)) &&
          kube::MetadataField(workload, "deletionTimestamp").empty() &&
          std::ranges::none_of(doc::Items(status, "conditions"), ends_job);
 }
@@ -258,18 +260,15 @@ bool IsWorkload(const Value& object) { return WorkloadKindOf(object) != nullptr;
 
 std::optional<Replacement> NextObjectOf(const Value& workload, base::Arena& arena) {
   const WorkloadKind* kind = WorkloadKindOf(workload);
-  if (kind == nullptr || !IsRunningWorkload(workload)) return std::nullopt;
+  if (kind == nullptr || !MayStartPods(workload)) return std::nullopt;
   FromTemplate next(workload, arena);
   return Replacement{kind->kind == "CronJob" ? next.Job() : next.Pod(),
                      ControllerUser(kind->controller, arena)};
 }
 
-std::vector<Replacement> ReplacementsOf(const Value& workload, base::Arena& arena) {
-  std::vector<Replacement> out;
-  if (IsWorkload(ControllerReference(workload))) return out;
-  while (const auto next = NextObjectOf(out.empty() ? workload : out.back().object, arena))
-    out.push_back(*next);
-  return out;
+std::optional<Replacement> FirstObjectOf(const Value& workload, base::Arena& arena) {
+  if (IsWorkload(ControllerReference(workload))) return std::nullopt;
+  return NextObjectOf(workload, arena);
 }
 
 doc::Path TemplatePathOf(const Value& workload, std::string_view created_kind) {

@@ -8,7 +8,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "base/arena.h"
 #include "doc/path.h"
@@ -42,12 +41,11 @@ struct Replacement {
   doc::Value user_info;
 };
 
-// Returns the next Pod of a workload, preceded by the next Job for a CronJob. Returns an empty list
-// if the workload is scaled to zero, suspended, finished or being deleted, or if another workload,
-// such as a Deployment, controls it.
-std::vector<Replacement> ReplacementsOf(const doc::Value& workload, base::Arena& arena);
-// Returns the next Job of a CronJob, or the next Pod of any other workload, or nullopt if the
-// workload starts nothing. Unlike ReplacementsOf, it ignores the workload's owner.
+// Returns the next Job of a CronJob, or the next Pod of any other workload, even if the workload is
+// scaled to zero, paused or suspended. Returns nullopt if the workload is finished or being
+// deleted, or if another workload, such as a Deployment, controls it.
+std::optional<Replacement> FirstObjectOf(const doc::Value& workload, base::Arena& arena);
+// Works like FirstObjectOf, but ignores the workload's owner. It gives the Pod of a CronJob's Job.
 std::optional<Replacement> NextObjectOf(const doc::Value& workload, base::Arena& arena);
 
 // Returns the path of the workload's template for Pods or Jobs. `created_kind` is "Pod" or "Job".

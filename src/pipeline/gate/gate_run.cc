@@ -40,14 +40,13 @@
 #include "pipeline/session/policy_uses.h"
 #include "pipeline/session/rollout.h"
 #include "pipeline/session/session.h"
+#include "pipeline/session/stored_rollouts.h"
 #include "pipeline/session/validation_results.h"
 #include "policy/common/kinds.h"
 #include "report/created_kind.h"
 #include "report/findings.h"
 #include "report/results.h"
 #include "report/validation_errors.h"
-#include "schema/version_table.h"
-#include "world/lookups.h"
 
 namespace portcullis::pipeline {
 namespace {
@@ -117,6 +116,7 @@ class ApplyRun {
     summary_.policies = std::max(summary_.policies, session_.set().policy_count());
     const bool explains =
         (options_.apply.explains_all || !options_.apply.why.empty()) && ChooseExplained();
+    session_.WatchNextPods(next_pods_);
     session_.EvaluateAll([this](const input::Document& document,
                                 const engine::ManifestResult& result) { Report(document, result); },
                          explains ? &why_ : nullptr,
@@ -140,6 +140,7 @@ class ApplyRun {
       for (const background::PolicyEntry& entry : cluster->view().catalog->policies()) {
         if (!cluster->Evaluates(entry)) uses_.Exclude(*entry.info);
       }
+      uses_.NoteScan(/*is_complete=*/sink_.errors() == 0);
     }
     std::string reason;
     if (session_.resources() != 0 && !IsPartial()) {
@@ -507,7 +508,7 @@ class ApplyRun {
     // The last line of the run gives the remedy, or points to the errors.
     if (sink_.errors() != 0) return;
     if (LacksPolicies()) sink_.Advice({base::ErrorCode::kNotFound, "no policy was evaluated"});
-    if (session_.resources() == 0)
+    if (session_.resources() == 0 && uses_.empty())
       sink_.Advice({base::ErrorCode::kNotFound, "no resource was evaluated"});
     if (has_policies && session_.resources() != 0 && !CheckedAny()) {
       if (has_workloads_ && options_.evaluation.warns_of_pods && !options_.check_pods &&
@@ -550,6 +551,12 @@ class ApplyRun {
   bool is_deletion_ = false;  // the request for the current resource deletes it
   RegistryNotice registry_;
   PolicyUses uses_;
+  const NextPodObserver next_pods_{
+      .on_result = [this](const auto& row, const auto& secrets) { uses_.Note(row, secrets); },
+      .on_warning =
+          [this](const policy::PolicyInfo& policy, const base::Error& warning) {
+            if (IsSelectedPolicy(options_, policy)) sink_.Warning(warning);
+          }};
   ValidationNotes validation_{options_.apply.validate, sink_, session_.record()};
 };
 
@@ -559,11 +566,7 @@ int RunGate(const Options& shared, std::span<const Options* const> environments,
   Gate gate(shared, environments.size(), sink);
   std::deque<ApplyRun> runs;  // the writers point into their policies
   for (const Options* environment : environments) {
-    if (!environment->environment.empty()) {
-      schema::TargetVersion(environment->kubernetes != 0 ? environment->kubernetes
-                                                         : schema::kNewestKubernetes);
-      world::SetDefaultNamespace(environment->default_namespace);
-    }
+    if (!environment->environment.empty()) TargetClusterOf(*environment);
     runs.emplace_back(*environment, gate).Run();
   }
   return gate.Finish(runs.back().stream());

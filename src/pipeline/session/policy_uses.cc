@@ -8,6 +8,7 @@
 #include "autogen/classic.h"
 #include "base/arena.h"
 #include "model/policy.h"
+#include "pipeline/session/stored_needs.h"
 #include "policy/kyverno/common/report.h"
 #include "report/created_kind.h"
 #include "world/policy_notes.h"
@@ -36,11 +37,14 @@ void PolicyUses::Note(const policy::ResultRow& row, const input::SecretMask& sec
   // With an error, they stopped the policy.
   const auto used = row.outcome == policy::Outcome::kError ? row.exceptions : row.used_exceptions;
   exceptions_.insert(used.begin(), used.end());
+  granted_.insert(row.exceptions.begin(), row.exceptions.end());
   for (const policy::WithheldException& withheld : row.withheld_exceptions) {
     const std::string_view key = withheld.key();
-    if (!withheld.is_mismatch) faulty_.emplace(key);
-    if (key != withheld.text && !withheld_.contains(key))
-      withheld_.emplace(key, secrets.Masked(std::string(withheld.text.substr(key.size() + 2))));
+    // A fault of the exception says more than an object that it is not meant for.
+    const bool is_first_fault = !withheld.is_mismatch && faulty_.emplace(key).second;
+    if (key != withheld.text && (is_first_fault || !withheld_.contains(key)))
+      withheld_[std::string(key)] =
+          secrets.Masked(std::string(withheld.text.substr(key.size() + 2)));
   }
 }
 
@@ -214,24 +218,39 @@ void PolicyUses::WarnOfUsers(const engine::PolicySet& set, world::PolicySources&
 }
 
 // An exception may hold back what a scan does not evaluate, such as a deletion.
-bool PolicyUses::ShowsNeedOf(const std::string& exception, const engine::PolicySet& set,
-                             world::PolicySources& sources) const {
+bool PolicyUses::ShowsNeedOf(const std::string& key, const doc::Value& exception,
+                             const engine::PolicySet& set, world::PolicySources& sources) const {
+  if (scan_ == Scan::kIncomplete || !DependsOnlyOnObjects(exception)) return false;
   const auto validates = [](const doc::Value& rule) {
     return static_cast<bool>(model::DecodeRule(rule).validate);
   };
   for (const engine::PolicySet::Member& member : set.families()) {
     for (std::size_t i = 0; i < member.set->size(); ++i) {
       const policy::PolicyInfo& info = member.set->info(i);
-      if (std::ranges::count(info.exceptions, exception) == 0) continue;
+      if (std::ranges::count(info.exceptions, key) == 0) continue;
       const world::PolicySource* source = sources.Find(info.span);
       const doc::Value* spec =
           source == nullptr ? nullptr : doc::Member(source->document.root, "spec");
       if (excluded_.contains(&info) || !info.type->validates() || spec == nullptr ||
           !std::ranges::all_of(doc::Items(*spec, "rules"), validates))
         return false;
+      const auto [known, is_new] = shows_needs_.try_emplace(&info);
+      if (is_new) {
+        known->second =
+            DependsOnlyOnObjects(source->document.root) &&
+            (info.type->has_rules || MatchesOnlyStoredObjects(member.set->index_entry(i)));
+      }
+      if (!known->second) return false;
     }
   }
   return true;
+}
+
+std::string PolicyUses::WhyUnneeded(const std::string& key, const doc::Value& exception) const {
+  if (granted_.contains(key)) return "all its objects comply with the policy";
+  if (ExemptsOnlyParts(exception)) return "it changes the result of no object";
+  return "it matches no object; keep it if it is meant for short-lived ones, such as the Pods of "
+         "CI";
 }
 
 void PolicyUses::WarnOfUnusedExceptions(const engine::PolicySet& set, world::PolicySources& sources,
@@ -244,13 +263,16 @@ void PolicyUses::WarnOfUnusedExceptions(const engine::PolicySet& set, world::Pol
     const std::string_view ns = document.namespace_name();
     const std::string key =
         (ns.empty() ? "" : std::string(ns) + "/") + std::string(document.name());
-    if (exceptions_.contains(key) || (source.use.is_weighed && !ShowsNeedOf(key, set, sources)))
+    if (exceptions_.contains(key) ||
+        (scan_ != Scan::kNone && !ShowsNeedOf(key, document.root, set, sources)))
       continue;
     base::Error note(
         base::ErrorCode::kNotFound,
         "PolicyException " + key +
             (source.use.is_weighed ? " is needed by no stored object" : " exempted nothing"));
     if (const auto why = withheld_.find(key); why != withheld_.end()) note.hint = why->second;
+    if (source.use.is_weighed && !faulty_.contains(key))
+      note.hint = WhyUnneeded(key, document.root);
     note.span = document.Locate({});
     const std::string_view group = source.use.is_weighed
                                        ? "PolicyExceptions are needed by no stored object"

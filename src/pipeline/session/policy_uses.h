@@ -4,6 +4,7 @@
 // Which policies and exceptions a run had a use for, and warnings about the others: nothing that a
 // user wrote comes to nothing in silence. One thread.
 
+#include <cstdint>
 #include <map>
 #include <set>
 #include <string>
@@ -35,6 +36,8 @@ class PolicyUses final : public policy::SilenceObserver {
   void NoteResult(const policy::PolicyInfo& policy) { policies_.insert(&policy); }
   // The policy took no part in the run, so it is not reported as unused.
   void Exclude(const policy::PolicyInfo& policy) { excluded_.insert(&policy); }
+  // The objects were those of a cluster. `is_complete` is false if some could not be evaluated.
+  void NoteScan(bool is_complete) { scan_ = is_complete ? Scan::kComplete : Scan::kIncomplete; }
   bool empty() const { return policies_.empty(); }
   // Whether Meet was told of the part.
   bool HasMet(const policy::PolicyInfo& policy, const policy::PolicyPart& part);
@@ -66,8 +69,11 @@ class PolicyUses final : public policy::SilenceObserver {
                    DiagnosticSink& sink) const;
 
  private:
-  bool ShowsNeedOf(const std::string& exception, const engine::PolicySet& set,
-                   world::PolicySources& sources) const;
+  enum class Scan : std::uint8_t { kNone, kComplete, kIncomplete };
+
+  bool ShowsNeedOf(const std::string& key, const doc::Value& exception,
+                   const engine::PolicySet& set, world::PolicySources& sources) const;
+  std::string WhyUnneeded(const std::string& key, const doc::Value& exception) const;
   void WarnOfUnusedExceptions(const engine::PolicySet& set, world::PolicySources& sources,
                               DiagnosticSink& sink) const;
   void WarnOfControllers(world::PolicySources& sources, DiagnosticSink& sink) const;
@@ -93,7 +99,8 @@ class PolicyUses final : public policy::SilenceObserver {
   // Those of them that have seen only the requests of controllers, whose user is known.
   std::unordered_set<const policy::PolicyInfo*> only_of_controllers_;
   std::unordered_set<const policy::PolicyInfo*> excluded_;
-  std::set<std::string, std::less<>> exceptions_;             // "namespace/name"
+  std::set<std::string, std::less<>> exceptions_;  // "namespace/name"
+  std::set<std::string, std::less<>> granted_;  // the same, also if the object passes without them
   std::map<std::string, std::string, std::less<>> withheld_;  // the same -> why, the first time
   std::set<std::string, std::less<>>
       faulty_;  // exceptions that were withheld for more than a mismatch
@@ -101,6 +108,9 @@ class PolicyUses final : public policy::SilenceObserver {
   std::unordered_map<const policy::PolicyInfo*, std::map<std::string, Part, std::less<>>> parts_;
   std::unordered_map<const policy::PolicyInfo*, Ignored> ignored_;  // errors under Ignore
   std::map<std::string, base::Error> defaults_;  // by text, each with the first error behind it
+  Scan scan_ = Scan::kNone;
+  // Whether a scan sees all that a policy judges. ShowsNeedOf analyses each policy once.
+  mutable std::unordered_map<const policy::PolicyInfo*, bool> shows_needs_;
   std::set<std::string, std::less<>> kinds_;
   std::set<std::string, std::less<>> requests_;  // resource and operation
 };

@@ -134,16 +134,6 @@ std::string PathInManifest(std::string_view path, Value created, const Value& ma
   return doc::RenderPath(out);
 }
 
-// Returns the first Pod or Job that the workload's controller would create, or nullopt if there is
-// none.
-std::optional<Replacement> FirstObjectOf(const Value& workload, base::Arena& arena) {
-  // A paused Deployment still replaces its old Pods, but starts none from this template.
-  if (doc::BoolAt(workload, {"spec", "paused"})) return std::nullopt;
-  const std::vector<Replacement> replacements = ReplacementsOf(workload, arena);
-  if (replacements.empty()) return std::nullopt;
-  return replacements.front();
-}
-
 // Evaluates one create request of a controller. All constructor arguments are borrowed.
 class CreationRun {
  public:
@@ -197,9 +187,13 @@ class CreationRun {
     if (missing) return !missing->AnyLacksObject(answer.rows);
     for (const ResultRow& row : answer.rows) {
       out_.rows.push_back(row);
-      if (part == engine::Part::kValidation && !report::IsFinding(row.outcome) &&
-          policy::Refuses(row.action))
-        out_.approvals.push_back(row);
+      if (part != engine::Part::kValidation) continue;
+      const auto is_same_check = [&row](const ResultRow& other) {
+        return other.policy == row.policy && other.rule == row.rule && other.binding == row.binding;
+      };
+      if (!report::IsFinding(row.outcome) ||
+          (!policy::Refuses(row.action) && std::ranges::none_of(out_.rejections, is_same_check)))
+        out_.others.push_back(row);
     }
     return true;
   }
@@ -304,10 +298,6 @@ std::unordered_set<const policy::PolicyInfo*> PoliciesThatDecideRollouts(
     }
   }
   return out;
-}
-
-bool StartsPods(const Value& workload, base::Arena& arena) {
-  return FirstObjectOf(workload, arena).has_value();
 }
 
 std::vector<validation::FieldError> PluginRefusals(const engine::Snapshot& snapshot,

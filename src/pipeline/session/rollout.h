@@ -38,7 +38,7 @@ struct Creation {
   doc::Value object;                          // the Pod or Job, after its mutations
   std::vector<policy::ResultRow> rows;        // all results of the policies
   std::vector<policy::ResultRow> rejections;  // why the request fails; empty if it succeeds
-  std::vector<policy::ResultRow> approvals;   // passes and skips of checks that could reject it
+  std::vector<policy::ResultRow> others;      // validations that pass, skip, or fail only an audit
   bool has_outage = false;                    // a registry or a service gave no answer
 };
 
@@ -46,10 +46,6 @@ struct Creation {
 // policies are needed.
 std::unordered_set<const policy::PolicyInfo*> PoliciesThatDecideRollouts(
     const engine::Snapshot& snapshot, const world::PolicySources& sources);
-
-// Returns false if the object is not a workload, or is scaled to zero, paused, suspended or owned
-// by another workload.
-bool StartsPods(const doc::Value& workload, base::Arena& arena);
 
 // Calls `take` for each request that the controllers would send. With `is_advice`, it stops after
 // the first rejected request, and before a request for which a policy lacks an input. `workload` is

@@ -44,6 +44,7 @@ base::Error PrivilegedWarning();
 struct ClusterCrd;
 class LiveCluster;
 class ObjectCheck;
+struct NextPodObserver;
 
 class Session {
  public:
@@ -61,6 +62,10 @@ class Session {
   // `silences` learns why policies say nothing. With an observer one thread does it all.
   void EvaluateAll(const Take& take, policy::ExpressionObserver* observer = nullptr,
                    policy::SilenceObserver* silences = nullptr);
+
+  // Before EvaluateAll: makes a scan also try the next Pods of the stored workloads. `observer` is
+  // borrowed.
+  void WatchNextPods(const NextPodObserver& observer) { next_pod_observer_ = &observer; }
 
   // Whether the run has so far had nothing to say about this input but results, and those depend
   // on no other file than the policies and the objects that are kept for lookups.
@@ -305,6 +310,7 @@ class Session {
   std::vector<std::string> repairable_;  // a line about each object that an overlay may repair
   std::shared_ptr<LiveCluster> cluster_;
   std::shared_ptr<ObjectCheck> cluster_trials_;  // for Try
+  const NextPodObserver* next_pod_observer_ = nullptr;
   std::optional<Narrowing> narrowing_;
   std::set<std::string> skipped_;
   std::optional<input::DocumentStream> rest_;  // of the files that are not skipped

@@ -2,6 +2,7 @@
 // and `apply --cluster`.
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -9,6 +10,7 @@
 #include "base/join.h"
 #include "pipeline/cluster/object_check.h"
 #include "pipeline/session/session.h"
+#include "pipeline/session/stored_rollouts.h"
 #include "report/findings.h"
 
 namespace portcullis::pipeline {
@@ -38,6 +40,8 @@ void Session::EvaluateCluster(const Take& take, policy::ExpressionObserver* obse
   const engine::RequestFacts facts = OptionsFor(nullptr).facts;
   ObjectCheck check(options_, *cluster_, facts);
   cluster_trials_ = std::make_shared<ObjectCheck>(options_, *cluster_, facts);
+  std::optional<StoredRollouts> rollouts;
+  if (next_pod_observer_ != nullptr) rollouts.emplace(options_, *cluster_, *next_pod_observer_);
   engine::Options options;
   options.observer = observer;
   options.silences = silences;
@@ -62,8 +66,12 @@ void Session::EvaluateCluster(const Take& take, policy::ExpressionObserver* obse
     document.kind = id.kind;
     ++resources_;
     take(document, *result);
+    if (rollouts) rollouts->Try(resource, object, result->answer.rows);
   };
-  cluster_->ForEachObject(std::bind_front(&LiveCluster::Evaluates, cluster_), visit);
+  const std::vector<background::ResourcePtr> kinds =
+      cluster_->KindsOf(std::bind_front(&LiveCluster::Evaluates, cluster_));
+  cluster_->ForEachObjectOf(kinds, visit);
+  if (rollouts) rollouts->TryOtherKinds(kinds);
 }
 
 }  // namespace portcullis::pipeline

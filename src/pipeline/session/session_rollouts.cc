@@ -27,7 +27,9 @@ ResultRow AsResultOfWorkload(const ResultRow& row, const Creation& creation,
   ResultRow out = AsRowOfWorkload(row, creation.object, workload.root, arena);
   if (report::IsFinding(out.outcome)) {
     const char* verb = out.outcome == policy::Outcome::kError ? "s cannot be evaluated: "
-                                                              : "s would be rejected: ";
+                       : policy::Refuses(out.action)
+                           ? "s would be rejected: "
+                           : "s would be rejected once this is enforced: ";
     out.message = arena.Join({"its ", report::CreatedKindOf(out), verb, out.message});
   }
   return out;
@@ -84,7 +86,7 @@ std::optional<doc::Path> Session::CheckedPodPath(Visit& visit) const {
       options_.operation == "CONNECT")
     return std::nullopt;
   if (IsPod(visit.document)) return doc::Path();
-  if (!StartsPods(object, visit.arena)) return std::nullopt;
+  if (!FirstObjectOf(object, visit.arena)) return std::nullopt;
   return TemplatePathOf(object, "Job");
 }
 
@@ -175,8 +177,9 @@ void Session::AddRollout(Visit& visit, Worker& worker) const {
     }
     // If a policy already has a result for the workload, do not count another pass for its Pod or
     // Job.
-    for (const ResultRow& row : made.approvals) {
-      if (std::ranges::count(answer.rows, row.policy, &ResultRow::policy) == 0)
+    for (const ResultRow& row : made.others) {
+      if (report::IsFinding(row.outcome) ||
+          std::ranges::count(answer.rows, row.policy, &ResultRow::policy) == 0)
         rows.push_back(AsResultOfWorkload(row, made, visit.document, visit.arena));
     }
     for (const ResultRow& row : made.rows)
@@ -229,7 +232,7 @@ std::span<const ResultRow> Session::TryRollout(const input::Document& document,
   base::ArenaVector<ResultRow> rows{base::ArenaAllocator<ResultRow>(arena)};
   FollowRollout(*current_->snapshot, mutated, options, arena, [&](const Creation& made) {
     if (made.object.StringAt("kind") != trial.created_kind) return;
-    for (const auto* part : {&made.rejections, &made.approvals}) {
+    for (const auto* part : {&made.rejections, &made.others}) {
       for (const ResultRow& row : *part)
         rows.push_back(AsResultOfWorkload(row, made, document, arena));
     }

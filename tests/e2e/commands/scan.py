@@ -127,9 +127,10 @@ def test_diff_names_blocked_workloads():
     run(
         "diff lax.yaml strict.yaml --cluster -n d",
         1,
-        "1 running workload could no longer replace",
+        "2 workloads could no longer",
         "Deployment/d/blocked",
-        absent=("/fine", "/idle"),
+        "Deployment/d/idle",
+        absent=("/fine",),
     )
     run("diff strict.yaml strict.yaml --cluster -n d", 0)
     found = json.loads(run("diff lax.yaml good.yaml --cluster -o json", 1))["decisions"]
