@@ -65,7 +65,7 @@ src/assert:
   tests: [recorded/kyverno-chainsaw, recorded/kyverno-golden, cli/empty_fields_test, cli/expected_results_test, cli/test_test]
 src/guide:
   tests: [cli/author_mistakes_test, cli/followed_hints_test, cli/jmespath_test, cli/messages_test, cli/misleading_policies_test, cli/mistakes_test,
-          cli/remedies_test, cli/why_test]
+          cli/printed_code_test, cli/remedies_test, cli/why_test]
 src/variables:
   tests: [unit/pc_policy_test, ctest/template_replay, recorded/kyverno-admission, recorded/kyverno-chainsaw, recorded/kyverno-conditions,
           recorded/kyverno-golden, recorded/variable-substitution, cli/author_mistakes_test, cli/classic_test, cli/config_map_templates_test,
@@ -86,6 +86,9 @@ src/autogen:
           cli/every_command_test, cli/generated_rules_test, cli/kyverno_1_20_test, cli/misleading_policies_test, cli/pod_metadata_test, cli/rollouts_test]
   slow: [recorded/cases, recorded/public/kyverno-golden/*]
   e2e: [native, rollouts]
+src/autogen/failing_patches.*:
+  tests: [cli/failing_patches_test]
+  e2e: [version_rules]
 
 # Kubernetes and policies
 src/signature:
@@ -210,9 +213,11 @@ src/project:
 src/project/config:
   tests: [cli/compatibility_test, cli/editor_schemas_test, extra/environments_test]
 src/project/coverage:
-  tests: [extra/changed_since_test, extra/unchecked_inputs_test]
+  tests: [extra/changed_since_test, extra/deployed_policies_test, extra/unchecked_inputs_test]
 src/project/discovery:
   tests: [cli/documents_test, extra/repository_graph_test]
+src/project/files:
+  tests: [cli/found_inputs_test]
 src/project/findings:
   tests: [cli/baseline_test, cli/ignore_scope_test]
 src/project/git:
@@ -224,7 +229,7 @@ src/project/gitops:
 src/project/graph:
   tests: [extra/changed_since_test, extra/repository_graph_test]
 src/project/render:
-  tests: [extra/baseline_releases_test, extra/render_cache_test, extra/repository_graph_test]
+  tests: [extra/baseline_releases_test, extra/helm_values_test, extra/render_cache_test, extra/repository_graph_test]
   slow: [extra/gitops_releases_test]
 src/testfile:
   tests: [cli/authoring_test, cli/expected_results_test, cli/gaps_test, cli/kyverno_parity_test, cli/manual_test, cli/policy_coverage_test, cli/test_test]
@@ -265,6 +270,8 @@ src/migrate:
 src/pipeline:
   tests: [cli/apply_test, cli/documents_test, cli/kyverno_apply_test, cli/mistakes_test, cli/repository_test, cli/silence_test, cli/truthful_output_test]
   slow: [recorded/cases, cli/threads_test]
+src/pipeline/inputs/undeployed_policies.*:
+  tests: [extra/deployed_policies_test]
 src/pipeline/changes:
   tests: [cli/escaping_test, cli/fix_*, cli/validate_test]
 src/pipeline/cluster:
@@ -280,7 +287,7 @@ src/pipeline/session:
   tests: [cli/exceptions_test, cli/generated_limits_test, cli/predicted_pods_test, cli/rollouts_test, cli/stored_test, cli/validate_*, cli/why_test,
           extra/environments_test]
   slow: [cli/explanations_test, extra/deployed_objects_test, extra/unchecked_inputs_test]
-  e2e: [rollouts]
+  e2e: [next_pods, rollouts]
 src/cli:
   tests: [cli/advice_test, cli/apply_test, cli/compatibility_test, cli/completion_test, cli/help_test, cli/kyverno_flags_test, cli/kyverno_pipelines_test]
   slow: [cli/docs_test, cli/every_command_test]

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "autogen/controllers.h"
+#include "autogen/failing_patches.h"
 #include "autogen/mover.h"
 #include "autogen/native_fields.h"
 #include "autogen/pod_metadata.h"
@@ -15,6 +16,7 @@
 #include "base/join.h"
 #include "doc/edit.h"
 #include "doc/path.h"
+#include "schema/kubernetes_version.h"
 
 namespace portcullis::autogen {
 
@@ -115,6 +117,13 @@ class Translation {
     if (const std::string expression = FindLenientOrValue(spec); !expression.empty()) {
       Refuse("the API server allows orValue only on an optional value, such as object.?spec: " +
              expression);
+      return std::move(form_);
+    }
+    // A policy that nobody has reviewed must also work after the cluster has been upgraded.
+    const int kubernetes =
+        fidelity_ == Fidelity::kExact ? schema::kNewestKubernetes : schema::TargetKubernetes();
+    if (const auto failing = FindFailingPatches(spec, kubernetes); !failing.empty()) {
+      Refuse(failing.front().problem + "; " + failing.front().hint);
       return std::move(form_);
     }
     form_.objects.push_back(Object(Kind(), Name(), spec));

@@ -120,13 +120,19 @@ struct PatchPlace {
             is_in_list,
             AddIfAbsent()};
   }
-  PatchPlace FirstItem() const {
-    return {members.Item(), pointer + "/0", read + "[?0]", false, true, add_parents};
+  // Only the schema of an item is known, because its position depends on the object.
+  PatchPlace AnyItem() const {
+    return {.members = members.Item(), .pointer = {}, .is_in_list = true};
   }
 };
 
-// Returns a JSON Patch that sets an atomic field. It keeps the items or keys that the field has.
-std::string PatchOfAtomicField(const cel::Ast& ast, ExprId id, const PatchPlace& field) {
+// Returns the help for an atomic field. Only the keys of a map get a patch. Whether a list is to be
+// extended or replaced, and which item of a list is meant, is for the author to say.
+std::string HelpForAtomicField(const cel::Ast& ast, ExprId id, const PatchPlace& field) {
+  if (field.is_in_list) {
+    return "use patchType JSONPatch: append the whole item to its list, or set this field at the "
+           "index of the item that you mean";
+  }
   const Expr& value = ast.node(id);
   const auto parts = ast.children(value);
   std::vector<std::string> keys;
@@ -137,10 +143,10 @@ std::string PatchOfAtomicField(const cel::Ast& ast, ExprId id, const PatchPlace&
                                 OneLineOf(ast, parts[i + 1].expr)));
   }
   if (field.members.is_flat_map() && !keys.empty() && 2 * keys.size() == parts.size())
-    return field.AddIfAbsent() + "[" + base::Join(keys) + "]";
-  const bool appends = field.members.is_list() && value.kind == ExprKind::kList;
-  const std::string kept = appends ? field.read + ".orValue([]) + " : "";
-  return field.add_parents + "[" + AddOperation(field.pointer, kept + OneLineOf(ast, id)) + "]";
+    return "use patchType JSONPatch, with `" + field.AddIfAbsent() + "[" + base::Join(keys) + "]`";
+  if (!field.members.is_list()) return "use patchType JSONPatch, which replaces the whole field";
+  return "use patchType JSONPatch: append each item if the object has the list, and otherwise add "
+         "the list; adding the list always would replace the items that it has";
 }
 
 void FindAtomicFields(const cel::Ast& ast, const Expr& literal, const PatchPlace& at,
@@ -159,10 +165,7 @@ void FindAtomicFields(const cel::Ast& ast, const Expr& literal, const PatchPlace
     }
     out.push_back({"`" + std::string(name) +
                        "` is atomic: an apply configuration that sets it fails on every object",
-                   "use patchType JSONPatch, with `" +
-                       PatchOfAtomicField(ast, parts[i].expr, field) + "`" +
-                       (field.is_in_list ? ", which changes only the item with the index 0" : ""),
-                   parts[i].position});
+                   HelpForAtomicField(ast, parts[i].expr, field), parts[i].position});
   }
 }
 
@@ -298,7 +301,8 @@ std::vector<Mistake> QuantitiesAsText(std::string_view source, const KnownVariab
   return out;
 }
 
-std::vector<Mistake> AtomicFields(std::string_view source, const KnownVariables& variables) {
+std::vector<Mistake> AtomicFields(std::string_view source, const KnownVariables& variables,
+                                  bool is_kyverno) {
   constexpr std::string_view kObject = "Object";
   cel::Ast ast;
   if (!ParseAnyCel(source, ast)) return {};
@@ -315,10 +319,13 @@ std::vector<Mistake> AtomicFields(std::string_view source, const KnownVariables&
       rest.remove_prefix(step.size() + 1);
       at = at.Below(step);
       is_inside_atomic = is_inside_atomic || at.members.is_atomic();
-      while (at.members.is_list()) at = at.FirstItem();
+      while (at.members.is_list()) at = at.AnyItem();
     }
     if (!is_inside_atomic) FindAtomicFields(ast, node, at, out);
   }
+  if (!is_kyverno) return out;
+  for (Mistake& mistake : out)
+    mistake.hint += "; or set evaluation.useServerSideApply, which replaces the whole field";
   return out;
 }
 

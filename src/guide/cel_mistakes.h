@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_GUIDE_CEL_MISTAKES_H_
 #define PORTCULLIS_GUIDE_CEL_MISTAKES_H_
 
-// Finds CEL expressions that compile, but do not do what their author meant. The hint of each
-// finding has the corrected text. An expression that does not parse has no findings. The functions
-// are pure and thread-safe.
+// Finds CEL expressions that compile, but do not do what their author meant. A hint has the
+// corrected text if there is only one right correction. An expression that does not parse has no
+// findings. The functions are pure and thread-safe.
 
 #include <cstdint>
 #include <optional>
@@ -26,7 +26,9 @@ struct Mistake {
 std::vector<Mistake> QuantitiesAsText(std::string_view source, const KnownVariables& variables);
 
 // Finds fields that an apply configuration sets but cannot merge, such as `tolerations`.
-std::vector<Mistake> AtomicFields(std::string_view source, const KnownVariables& variables);
+// `is_kyverno` is true for a MutatingPolicy, which has a setting that allows such fields.
+std::vector<Mistake> AtomicFields(std::string_view source, const KnownVariables& variables,
+                                  bool is_kyverno);
 
 // Finds JSON Patch paths whose key has an unescaped slash, as in `JSONPatch{path:
 // '/metadata/labels/corp.example/spot'}`.

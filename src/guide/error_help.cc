@@ -72,15 +72,13 @@ constexpr std::array kFunctions = {
     Name{"toUpperCase", "x.upperAscii()"},
     Name{"upper", "x.upperAscii()"},
     Name{"strip", "x.trim()"},
-    Name{"includes", "'a' in list, or text.contains('a')"},
-    Name{"has", "has(object.spec), or 'a' in map"},
+    Name{"includes", "'a' in list` or `text.contains('a')"},
+    Name{"has", "has(object.spec)` or `'a' in map"},
     Name{"hasPrefix", "x.startsWith('a')"},
     Name{"hasSuffix", "x.endsWith('a')"},
     Name{"any", "list.exists(x, x.name == 'a')"},
     Name{"some", "list.exists(x, x.name == 'a')"},
     Name{"every", "list.all(x, x.name != '')"},
-    Name{"forEach", "list.all(x, x.name != '')"},
-    Name{"find", "list.filter(x, x.name == 'a')"},
     Name{"isEmpty", "size(x) == 0"},
     Name{"empty", "size(x) == 0"},
     Name{"not", "!x"},
@@ -92,10 +90,9 @@ constexpr std::array kFunctions = {
     Name{"str", "string(x)"},
     Name{"toString", "string(x)"},
     Name{"parseInt", "int(x)"},
-    Name{"now", "time.now(), in Kyverno's policies"},
     Name{"keys", "map.map(key, key)"},
     Name{"values", "map.map(key, map[key])"},
-    Name{"get", "map[?key].orValue('')"},
+    Name{"get", "map[?key].orValue(DEFAULT)"},
 };
 
 // Members that people look for at the top.
@@ -131,7 +128,7 @@ class CheckHelp {
     if (message.starts_with("undefined field '")) return UnknownField(message);
     if (std::string help = MixedLiteral(issue.position); !help.empty()) return help;
     if (message.starts_with("expected type 'bool' but found '")) {
-      return "a condition must be a bool: compare the value, as in `x == 'a'` or `size(x) > 0`";
+      return "a condition must be a bool: compare the value with another";
     }
     if (message.find("cannot be range of a comprehension") != std::string_view::npos) {
       return "all, exists, filter and map work only on lists and maps";
@@ -174,7 +171,7 @@ class CheckHelp {
         return std::string(
                    "all values of a list or map must have one type: wrap each, as in `dyn(") +
                cel::Unparse(ast, parts[i].expr) + ")`" +
-               (first == 1 ? ", or in a mutation write `Object.spec.FIELD{name: value}`" : "");
+               (first == 1 ? ", or in a mutation give the map its Object type" : "");
       }
     }
     return {};
@@ -220,7 +217,7 @@ class CheckHelp {
       return DidYouMean(near);
     }
     if (env_.FindFunction(name) != nullptr) {
-      return Quoted(name) + " is a function: `" + std::string(name) + "(x)`";
+      return Quoted(name) + " is a function, so it needs parentheses";
     }
     std::vector<std::string> known;
     for (const std::string& variable : variables) {
@@ -290,6 +287,9 @@ class CheckHelp {
   }
 
   static std::string Alias(std::string_view name) {
+    if (name == "forEach" || name == "find")
+      return "CEL loops over a list with the macros all, exists, filter and map";
+    if (name == "now") return "only Kyverno's policies have a clock, in the library `time`";
     for (const Name& known : kFunctions) {
       if (base::EditDistance(name, known.written, 0) == 0) {
         return "write `" + std::string(known.meant) + "`";

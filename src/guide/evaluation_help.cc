@@ -251,7 +251,7 @@ std::string HelpForEvaluation(std::string_view error, std::string_view source,
   }
   if (error.find("may not mutate atomic") != std::string_view::npos) {
     return "an apply configuration cannot change it: use patchType JSONPatch; `portcullis check` "
-           "shows the patch";
+           "says how";
   }
   if (error.find("operation does not apply") != std::string_view::npos) {
     const std::vector<Mistake> mistakes = UnescapedPatchPaths(source, {});

@@ -168,15 +168,19 @@ Members Members::Flat() const {
   return out;
 }
 
-std::string HelpForPath(const schema::Kind& kind, doc::PathView path) {
+Members MemberAt(const schema::Kind& kind, doc::PathView path,
+                 std::vector<UnknownMember>& unknown) {
   const schema::Kind* kinds[] = {&kind};
   Members at = Members::OfObject(kinds);
-  std::vector<UnknownMember> unknown;
-  for (const doc::PathStep& step : path) {
+  for (const doc::PathStep& step : path)
     at = step.is_index() ? at.Item() : at.Member(step.key, unknown);
-    if (!unknown.empty()) return unknown.front().Sentence();
-  }
-  return {};
+  return at;
+}
+
+std::string HelpForPath(const schema::Kind& kind, doc::PathView path) {
+  std::vector<UnknownMember> unknown;
+  MemberAt(kind, path, unknown);
+  return unknown.empty() ? std::string() : unknown.front().Sentence();
 }
 
 }  // namespace portcullis::guide

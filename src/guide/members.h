@@ -115,6 +115,10 @@ std::vector<UnknownMember> UnknownMembersOfJmespath(std::string_view source,
                                                     const KnownVariables& variables,
                                                     Members* result);
 
+// Returns what an object of the kind may have at the path. A step that it cannot have is added to
+// `unknown`.
+Members MemberAt(const schema::Kind& kind, doc::PathView path, std::vector<UnknownMember>& unknown);
+
 // What is wrong with the path of a member that an object of the kind lacks. Empty when the kind has
 // such a member.
 std::string HelpForPath(const schema::Kind& kind, doc::PathView path);

@@ -89,7 +89,7 @@ std::optional<std::string> HelpForNameOfRequest(const jmespath::Expression& expr
            "`: limit the rule with `operations` in its `match`";
   }
   if (key == "name")
-    return R"(background scans have no `request.name`: write `request.object."metadata".name`)";
+    return "background scans have no `request.name`: write `" + VariableForMetadata(key) + "`";
   if (std::ranges::count(kRequestMembers, key) == 0) return std::nullopt;
   return std::string();
 }
@@ -153,6 +153,11 @@ std::string HelpForUndefinedName(std::string_view source, std::string_view name,
     return help(near, "did you mean `" + near + "`? ", "did you mean `" + near + "`?");
   return help(quoted, "define it in `context`, or quote it as a string; ",
               "define it in `context`, or for a string write `" + quoted + "`");
+}
+
+std::string VariableForMetadata(std::string_view key) {
+  // A background scan has no `request.name`. Autogen does not move a key in quotes.
+  return key == "name" ? R"(request.object."metadata".name)" : "request." + std::string(key);
 }
 
 std::optional<AbsentKey> AbsentKeyIn(std::string_view error) {

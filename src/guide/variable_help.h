@@ -40,6 +40,9 @@ std::optional<AbsentKey> AbsentKeyIn(std::string_view error);
 // Returns the help for a variable that has read an absent key.
 std::string HelpForAbsentKey(const AbsentKey& absent, const KnownVariables& variables);
 
+// Returns the variable that gives an object's `name` or `namespace` on Pod controllers too.
+std::string VariableForMetadata(std::string_view key);
+
 }  // namespace portcullis::guide
 
 #endif  // PORTCULLIS_GUIDE_VARIABLE_HELP_H_

@@ -8,8 +8,10 @@
 #include <string>
 #include <utility>
 
+#include "absl/strings/str_replace.h"
 #include "analysis/analysis.h"
 #include "autogen/classic.h"
+#include "autogen/failing_patches.h"
 #include "base/join.h"
 #include "base/text.h"
 #include "cel/syntax/parser.h"
@@ -18,6 +20,7 @@
 #include "guide/cel_mistakes.h"
 #include "guide/cel_trees.h"
 #include "guide/untyped_items.h"
+#include "guide/variable_help.h"
 #include "json/json.h"
 #include "match/match_resources.h"
 #include "mistakes/cron_weekday.h"
@@ -32,6 +35,7 @@
 #include "pattern/anchor.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/classic/match.h"
+#include "schema/kubernetes_version.h"
 #include "schema/names.h"
 #include "variables/template.h"
 #include "world/policy_notes.h"
@@ -107,12 +111,15 @@ class MistakeFinder {
       if (kind.verb != policy::Verb::kValidate) part.operations &= BitOf(Operation::kCreate);
     }
     part.has_native_conditions = kind.family == policy::Family::kNative;
-    const Value* apply = doc::LookupKeys(spec, {"evaluation", "useServerSideApply"});
-    part.merges_atomics = apply != nullptr && apply->is_bool() && apply->as_bool();
+    part.merges_atomics = doc::BoolAt(spec, {"evaluation", "useServerSideApply"});
     Expressions(part);
     if (const auto gap = FindUnseenDebugContainers(document_.root))
       Add({"spec", "matchConstraints", "resourceRules"}, gap->message, gap->hint);
-    if (kind.family != policy::Family::kKyvernoCel) return;
+    if (kind.family != policy::Family::kKyvernoCel) {
+      for (const auto& patch : autogen::FindFailingPatches(spec, schema::TargetKubernetes()))
+        Add(TextsAt(patch.path).front(), {{patch.problem, patch.hint, patch.position}});
+      return;
+    }
     ClassicAnnotation(spec);
     if (kind.verb == policy::Verb::kValidate && !doc::Items(spec, "auditAnnotations").empty() &&
         doc::MapAt(spec, "evaluation").StringAt("mode") == "JSON") {
@@ -258,7 +265,8 @@ class MistakeFinder {
       Add(text, guide::QuantitiesAsText(text.text, variables));
       Add(text, guide::UnescapedPatchPaths(text.text, variables));
       if (text.IsBelow("applyConfiguration")) {
-        if (!part.merges_atomics) Add(text, guide::AtomicFields(text.text, variables));
+        if (!part.merges_atomics)
+          Add(text, guide::AtomicFields(text.text, variables, !part.has_native_conditions));
         Add(text, guide::UntypedListItems(text.text, &part.object, part.merges_atomics));
       }
       if (text.name() == "messageExpression") MessageExpression(text);
@@ -451,8 +459,7 @@ class MistakeFinder {
       const std::string problem =
           "on Pod controllers this reads the " + name + " of the Pod template, which has none";
       const std::string meant = "request." + name;
-      // A background scan has no `request.name`. Autogen does not move a key in quotes.
-      const std::string variable = name == "name" ? R"(request.object."metadata".name)" : meant;
+      const std::string variable = guide::VariableForMetadata(name);
       const std::string corrected =
           Replaced(text.text, "request.object.metadata." + name, variable);
       if (has_cel && text.is_cel()) {
@@ -551,12 +558,7 @@ class MistakeFinder {
   }
 
   static std::string Replaced(std::string_view text, std::string_view from, std::string_view to) {
-    std::string out;
-    for (std::size_t at = text.find(from); at != std::string_view::npos; at = text.find(from)) {
-      out.append(text.substr(0, at)).append(to);
-      text.remove_prefix(at + from.size());
-    }
-    return out.append(text);
+    return absl::StrReplaceAll(std::string(text), {{std::string(from), std::string(to)}});
   }
 
   // Returns the YAML line of `text` with `value` in place of its string.

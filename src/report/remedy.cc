@@ -10,6 +10,7 @@
 #include "base/join.h"
 #include "cel/syntax/parser.h"
 #include "doc/path.h"
+#include "guide/members.h"
 #include "json/json.h"
 #include "pattern/operators.h"
 
@@ -336,10 +337,33 @@ std::string_view PlainValue(std::string_view expected, const doc::Path& path,
   return !is_text && meant.ok() && (meant->is_bool() || meant->is_number()) ? bare : expected;
 }
 
+constexpr std::string_view kNoDebugContainers =
+    "error in the policy: no new Pod may have ephemeralContainers";
+
+// Returns true if the last `missing` steps of the path include a Pod's list of debug containers.
+bool AddsDebugContainers(const doc::Path& path, std::size_t missing) {
+  return std::ranges::count(std::span(path).last(std::clamp<std::size_t>(missing, 1, path.size())),
+                            "ephemeralContainers", &doc::PathStep::key) != 0;
+}
+
+// Returns true if the API server would drop the field at the path if it had the value `wanted`.
+bool IsDropped(std::string_view wanted, const doc::Path& path, const schema::Kind* kind) {
+  std::vector<guide::UnknownMember> unknown;
+  return (Bare(wanted) == "false" || Bare(wanted) == "0") && kind != nullptr &&
+         guide::MemberAt(*kind, path, unknown).omits_zero();
+}
+
+std::string HelpForDropped(std::string_view wanted, const std::string& member) {
+  return "error in the policy: the API server omits " + member + " if it is " +
+         std::string(Bare(wanted)) + ", so the policy must admit an object without it";
+}
+
 // What a classic pattern asks for. `value`: what is there; empty: nothing is.
 std::string OfPattern(std::string_view expected, const doc::Path& path, std::size_t missing,
                       std::string_view value) {
   const bool present = !value.empty();
+  if (!present && AddsDebugContainers(path, missing))
+    return std::string(kNoDebugContainers) + ", so the pattern needs `=(ephemeralContainers)`";
   const bool is_part = expected.front() == '{' || expected.front() == '[';
   const std::string_view plain = is_part ? std::string_view() : PlainValue(expected, path, value);
   const std::string written = Nested(path, missing, plain.empty() ? "..." : plain);
@@ -364,23 +388,27 @@ const std::vector<Demand>& Remedies::DemandsOn(std::string_view member, std::str
   return at->second;
 }
 
-std::string Remedies::For(const policy::ResultRow& row, std::size_t missing,
-                          const PolicyTexts* texts, std::span<const doc::Value> variables,
-                          bool is_deletion) {
+std::string Remedies::For(const policy::ResultRow& row, const schema::Kind* kind,
+                          std::size_t missing, const PolicyTexts* texts,
+                          std::span<const doc::Value> variables, bool is_deletion) {
   const base::Result<doc::Path> path = doc::ParsePath(row.path);
   if (path.ok() && !path->empty() && !path->back().is_index()) {
     const std::string& member = path->back().key;
     const bool present = !row.value.empty();
     if (!row.expected.empty()) {
+      if (!present && IsDropped(row.expected, *path, kind))
+        return HelpForDropped(row.expected, member);
       std::string advice = OfPattern(row.expected, *path, missing, row.value);
       if (!advice.empty()) return advice;
     }
     if (!row.expression.empty()) {
       for (const Demand& demand : DemandsOn(member, row.expression, variables, is_deletion)) {
         if (Meets(demand, row.value) != false) continue;
+        if (!present && AddsDebugContainers(*path, missing)) return std::string(kNoDebugContainers);
         const std::string_view value = demand.kind == Kind::kEqual && demand.wanted
                                            ? std::string_view(demand.constants.front())
                                            : "...";
+        if (!present && IsDropped(value, *path, kind)) return HelpForDropped(value, member);
         return Phrase(demand, Nested(*path, missing, value), member, present);
       }
     }

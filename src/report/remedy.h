@@ -22,17 +22,20 @@
 
 #include "policy/common/verdict.h"
 #include "report/results.h"
+#include "schema/schema.h"
 
 namespace portcullis::report {
 
 // Reads each expression once. One thread.
 class Remedies {
  public:
+  // `kind`: that of the resource, or null if it is unknown.
   // `missing`: how many of the last steps of the row's path are not written in the resource.
   // `variables`: the CEL variables of the row's policy or rule. `is_deletion`: the resource is the
   // request's `oldObject`.
-  std::string For(const policy::ResultRow& row, std::size_t missing, const PolicyTexts* texts,
-                  std::span<const doc::Value> variables, bool is_deletion);
+  std::string For(const policy::ResultRow& row, const schema::Kind* kind, std::size_t missing,
+                  const PolicyTexts* texts, std::span<const doc::Value> variables,
+                  bool is_deletion);
 
   // One comparison of a member with a constant.
   struct Demand {

@@ -175,7 +175,9 @@ void CheckQuota(const doc::Value& pod, const doc::Value& quota, base::Arena& are
                           !doc::Items(selector, "matchExpressions").empty();
   const bool has_own_resources = doc::MapAt(spec, {"resources", "requests"}).size() != 0 ||
                                  doc::MapAt(spec, {"resources", "limits"}).size() != 0;
-  if (has_scopes || (has_own_resources && HasPodLevelResources())) return;
+  // Before 1.38, any resources of the Pod itself excuse its containers from every counted name.
+  const bool excuses_all = has_own_resources && schema::TargetKubernetes() < 38;
+  if (has_scopes || (excuses_all && HasPodLevelResources())) return;
   const doc::Value hard = doc::MapAt(quota_spec, "hard");
   for (const doc::MapEntry& entry : hard.as_map()) {
     // In a quota, a name without a prefix counts requests: `cpu` means `requests.cpu`.
@@ -185,6 +187,8 @@ void CheckQuota(const doc::Value& pod, const doc::Value& quota, base::Arena& are
         dot == std::string_view::npos ? "requests" : counted.substr(0, dot);
     const std::string_view resource = counted.substr(dot + 1);
     if ((side != "requests" && side != "limits") || (resource != "cpu" && resource != "memory"))
+      continue;
+    if (HasPodLevelResources() && doc::MapAt(spec, {"resources", side}).Find(resource) != nullptr)
       continue;
     ForEachContainerOf(spec, arena, [&](const doc::Value& container, std::string_view path) {
       if (doc::MapAt(container, {"resources", side}).Find(resource) != nullptr) return;

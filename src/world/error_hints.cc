@@ -89,6 +89,14 @@ void NoteUseAsNumber(const doc::Value& rule, doc::PathView path, guide::AbsentKe
       std::ranges::count(path, doc::PathStep("context")) != 0 && HasNumericCondition(rule);
 }
 
+// Returns the help for a rule that reads the name or the namespace of a Pod template, which has
+// neither. A default would let the Pod controller pass.
+std::string HelpForTemplateMetadata(std::string_view key) {
+  return "on Pod controllers this reads the " + std::string(key) +
+         " of the Pod template, which has none: write `" + guide::VariableForMetadata(key) +
+         "` for it";
+}
+
 // Returns a hint that quotes the variable as its author wrote it. The error quotes the form that
 // autogen made for a workload, and copying that form into a rule for Pods would break the rule.
 // `path` is moved to the field that has the variable.
@@ -112,6 +120,10 @@ std::string HelpForWrittenVariable(guide::AbsentKey absent, const doc::Value& po
     const doc::Path below =
         doc::ParsePath(policy::kyverno::classic::FieldPath(rule, hole.path)).value_or({});
     path.insert(path.end(), below.begin(), below.end());
+    const jmespath::KeyPath metadata = {"request", "object", "metadata", absent.key};
+    if (is_generated && (absent.key == "namespace" || absent.key == "name") &&
+        std::ranges::count(hole.expression->root_paths(), metadata) != 0)
+      return HelpForTemplateMetadata(absent.key);
     NoteUseAsNumber(rule, below, absent);
     break;
   }

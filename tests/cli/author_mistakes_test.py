@@ -76,7 +76,9 @@ class Mistakes(Scenario):
         self.write("r.yaml", pod(containers=[{"name": "a", "image": "ok:1"}, {"name": "b", "image": "bad:1"}]))
         self.cli("apply p.yaml -r r.yaml", 1, "web can't use bad:1\n")
         validation["messageExpression"] = "'bad: {{ object.metadata.name }}'"
-        self.assertEqual(self.correction(policy, "printed as it is"), "'bad: ' + string(object.metadata.name)")
+        validation["messageExpression"] = self.correction(policy, "printed as it is")
+        self.clean(policy)
+        self.cli("apply p.yaml -r r.yaml", 1, "bad: web\n")
 
     def test_null_objects(self) -> None:
         same = "object.metadata.name == oldObject.metadata.name"
@@ -114,11 +116,17 @@ class Mistakes(Scenario):
 
     def test_atomic_fields(self) -> None:
         source = "Object{spec: Object.spec{tolerations: [Object.spec.tolerations{key: 'spot', operator: 'Exists'}]}}"
-        line = self.correction(mutating("ApplyConfiguration", source), "`tolerations` is atomic")
         self.write("r.yaml", pod("a"), pod("b", tolerations=[{"key": "own", "operator": "Exists"}]))
+        # Only the author knows whether a list is to grow, and which item of a list is meant.
+        for field in (
+            "tolerations: [Object.spec.tolerations{key: 'spot', operator: 'Exists'}]",
+            "containers: [Object.spec.containers{name: 'sidecar', args: ['run']}]",
+            "nodeSelector: object.metadata.labels",
+        ):
+            self.write("p.yaml", mutating("ApplyConfiguration", "Object{spec: Object.spec{" + field + "}}"))
+            self.cli("check --strict p.yaml", 1, "is atomic", "useServerSideApply", absent="JSONPatch{")
+        self.write("p.yaml", mutating("ApplyConfiguration", source))
         self.cli("apply p.yaml -r r.yaml", 1, "use patchType JSONPatch")
-        self.clean(mutating("JSONPatch", line))
-        self.assertEqual(self.cli("apply p.yaml -r r.yaml", 0).count("spot"), 2)
         self.correction(
             mutating("ApplyConfiguration", "Object{spec: Object.spec{nodeSelector: {'a': 'b'}}}"), "is atomic"
         )

@@ -118,6 +118,9 @@ class SecretPatches(Scenario):
             first = self.baseline(where, {"name": name}, operations("one", "dev"), SETTINGS)
             self.assertEqual(self.baseline(where, {"name": name}, operations("two", "dev"), SETTINGS), first)
             self.cli(APPLY, 0, UNWATCHED)
+        for kind in "ConfigMap", "Secret":
+            self.baseline("file", {"name": "settings|database", "kind": kind}, operations("one", "dev"), SETTINGS)
+            self.cli(APPLY, 0, absent=UNWATCHED)
         self.baseline("file", {"name": "database"}, operations("one", "dev"), SETTINGS)
         self.cli(APPLY, 0, absent=UNWATCHED)
 

@@ -70,6 +70,10 @@ TOLERATIONS = having("spec/tolerations")
 READY = having("spec/minReadySeconds", deployment)
 REPLICAS = having("spec/replicas", deployment)
 SETTING = having("spec/setting", widget)
+SELECTS = having("spec/selector", lambda: obj("v1", "Service", "web", spec={"ports": [{"port": 80}]}))
+IN_X = [placed("x", pod()), placed("x", deployment())]
+ELSEWHERE = [placed("other", pod()), placed("other", deployment())]
+APPLIED = "spec/mutations/0/applyConfiguration/expression"
 BARE = [pod()]  # lacks the parents of each field, too
 OURS, THEIRS = ([{"name": "more", "image": image}] for image in ("app:1", "other:1"))
 
@@ -161,6 +165,30 @@ def mutates(result):
         return [obj("policies.kyverno.io/v1", "MutatingPolicy", "p", spec=spec), validating("result", result)]
 
     return build
+
+
+def applies(result):
+    """Like `mutates`, but the text is an apply configuration however it starts."""
+    return lambda text: [put(mutates(result)("Object")[0], APPLIED, text), validating("result", result)]
+
+
+def as_native(documents):
+    """The mutation becomes a MutatingAdmissionPolicy with a match condition."""
+    mutation, result = documents
+    version = "admissionregistration.k8s.io/v1"
+    spec = mutation["spec"] | {"reinvocationPolicy": "Never", "matchConditions": [{"name": "a", "expression": "true"}]}
+    binding = obj(version, "MutatingAdmissionPolicyBinding", "p", spec={"policyName": "p"})
+    return [obj(version, "MutatingAdmissionPolicy", "p", spec=spec), binding, result]
+
+
+def for_services(documents):
+    rules = {"resourceRules": [PODS | {"resources": ["services"]}]}
+    return [with_spec(one, matchConstraints=rules) for one in documents]
+
+
+def classic_cel(text):
+    made = classic("p", validate={"cel": {"expressions": [{"expression": text}]}})
+    return [put(made, "spec/rules/0/match/any/0/resources/operations", ["CREATE"])]
 
 
 def rule(text, kind="Pod", name="p"):
@@ -389,6 +417,12 @@ TABLE = {
     "old object of a creation": Row(lambda text: [put(*denies("Equals", "kept")("request.oldObject.metadata.name"), "spec/rules/0/match/any/0/resources/operations", yaml.safe_load(text)), validating("other", "true")], "[CREATE, UPDATE]", [Edit("a CREATE has no `request.oldObject`: limit the rule with `operations`", "CREATE, ", "")], updating(pod("kept"), [pod("kept")]), updating(pod(), BARE) + BARE),
     # Classic rules.
     "name of a Pod template": Row(denies("Equals", "x"), "request.object.metadata.name", [Edit(r'write `key: "\{\{ (.*) \}\}"`', fill={'\\"': '"'})], [pod("x"), deployment("x")], [pod(), deployment()]),
+    "namespace of a Pod template, in apply": Row(denies("Equals", "x"), "request.object.metadata.namespace", [Edit("which has none: write `(.*)` for it")], IN_X, ELSEWHERE),
+    "name of a Pod template, in apply": Row(denies("Equals", "x"), "request.object.metadata.name", [Edit("which has none: write `(.*)` for it")], [pod("x"), deployment("x")], [pod(), deployment()]),
+    "debug containers without an anchor": Row(rule, f"validate: {{pattern: {{spec: {{containers: {IMAGES}, ephemeralContainers: {IMAGES}}}}}}}", [Edit("the pattern needs `(.*)`", "ephemeralContainers")], [pod(image="other:1"), *debugging(THEIRS)], BARE + debugging(OURS)),
+    "variable without braces": Row(lambda text: [put(*denies("Equals", "x")(""), "spec/rules/0/validate/deny/conditions/any/0/key", text)], "request.namespace", [Edit('for its value write "(.*)"')], IN_X, ELSEWHERE),
+    "images of a deletion": Row(lambda text: [put(*denies("Equals", "other")("images.containers.app.name"), "spec/rules/0/match/any/0/resources/operations", yaml.safe_load(text)), *cel("DELETE", name="other")("true")], "null", [Edit("add `operations: (.*?)`")], [pod(image="other:1")], BARE + deleting([pod(image="other:1")])),
+    "key with a slash outside the labels": Row(denies("Equals", "x", "Widget"), "request.object.spec.example/team", [Edit(r"as in `(.*)`", ".example/team", fill={"example.com": "example"})], having("spec/example~1team", widget)("x"), having("spec/example~1team", widget)("a")),
     "name of the request": Row(denies("Equals", "x"), "request.name", [WRITE], [pod("x"), deployment("x")], [pod(), deployment()]),
     "name in a pattern": Row(rule, "validate: {pattern: {metadata: {name: '!x'}}}", [Edit("compare `(.*?)`", new=r"validate: {deny: {conditions: {any: [{\1, operator: Equals, value: x}]}}}")], [pod("x"), deployment("x")], [pod(), deployment()]),
     "current value in a list": Row(lambda text: [*rule(text), validating("result", EACH("c.image.endsWith(c.name + ':1')"))], "mutate: {patchStrategicMerge: {spec: {containers: [{(name): '*', image: '{{@}}:1'}]}}}", [Edit("with `(list: .*?)`, and write `(.*)`", new=r"mutate: {foreach: [{\1, patchStrategicMerge: {spec: {containers: [{name: '{{ element.name }}', \2}]}}}]}")], [pod(image="other")], [pod(containers=[{"name": name, "image": name} for name in "ab"])]),
@@ -410,6 +444,9 @@ TABLE = {
     "CEL: division by zero": Row(cel(), "10 / object.spec.?priority.orValue(0) > 1", [Edit(r"`(n != 0 .*?)` denies zero", fill={"n ": "object.spec.?priority.orValue(0) ", "...": "10 / object.spec.priority > 1"})], PRIORITY(0, MISSING, None, 10), PRIORITY(1)),
     "CEL: number compared with a string": Row(DEPLOYMENTS, "object.spec.replicas < '5'", [Edit("write the number without quotes", "'5'", "5")], REPLICAS(5, 10), REPLICAS(0, 4, MISSING, None)),
     "CEL: string compared with a number": Row(cel(), "object.metadata.labels.team < 5", [Edit(r"convert it, `(.*)`", "object.metadata.labels.team", fill={"...": "object.metadata.labels.team"}), or_value("object.metadata.labels.team", "'0'")], TEAM("5", "10"), TEAM("0", "4", MISSING)),
+    "CEL: division by zero that is admitted": Row(cel(), "10 / object.spec.?priority.orValue(0) > 1", [Edit(r"`(n == 0 .*?)` admits it", fill={"n ": "object.spec.?priority.orValue(0) ", "...": "10 / object.spec.priority > 1"})], PRIORITY(10), PRIORITY(0, 1, MISSING, None)),
+    "CEL: number joined with a string": Row(DEPLOYMENTS, "object.spec.replicas + 'x' != '5x'", [Edit("convert it, `(.*)`", "object.spec.replicas", fill={"...": "object.spec.replicas"})], REPLICAS(5), REPLICAS(0, MISSING)),
+    "CEL: null oldObject beside object": Row(cel("CREATE", "UPDATE"), "object.metadata.name == oldObject.metadata.name && !has(object.spec.hostPID)", [Edit("on CREATE: write `(.*)`", fill={"...": "object.metadata.name == oldObject.metadata.name && !has(object.spec.hostPID)"})], updating(pod(), HOST_PID(True)), BARE + updating(pod(), BARE)),
     "CEL: null oldObject": Row(cel("CREATE", "UPDATE", "DELETE"), "oldObject.metadata.name != 'kept'", [Edit("on CREATE: write `(.*)`", fill={"...": "oldObject.metadata.name != 'kept'"})], deleting([pod("kept")]), [pod("kept"), *deleting(BARE)]),
     # CEL: warnings of `check`.
     "CEL: oldObject on CREATE": Row(cel("CREATE", "UPDATE"), SAME_TEAM, [WRITE], updating(*TEAM("a"), TEAM("b", "", MISSING)), TEAM("a", MISSING) + updating(*TEAM("a"), TEAM("a"))),
@@ -424,21 +461,28 @@ TABLE = {
     "CEL: unseen debug containers": Row(lambda text: cel("CREATE", "UPDATE", **yaml.safe_load(text))("object.spec.?ephemeralContainers.orValue([])" + ARE_OURS), "resources: [pods]", [WRITE], debugging(THEIRS), debugging(OURS, [], MISSING) + BARE),
     "CEL: unseen debug containers, native": Row(patched(vap("object.spec.?ephemeralContainers.orValue([])" + ARE_OURS), "spec/matchConstraints/resourceRules"), json.dumps([PODS]), [Edit("add the rule `(.*)`", "[{", r"[\1, {")], debugging(THEIRS), debugging(OURS, [], MISSING) + BARE),
     "CEL: object on DELETE": Row(cel("CREATE", "DELETE"), "object.spec.?hostPID.orValue(false) ? false : true", [WRITE], HOST_PID(True), HOST_PID(False, MISSING, None) + deleting(HOST_PID(True))),
-    "CEL: name of a Pod template": Row(lambda text: [put(classic("p", validate={"cel": {"expressions": [{"expression": text}]}}), "spec/rules/0/match/any/0/resources/operations", ["CREATE"])], "object.metadata.name != 'x'", [WRITE], [pod("x"), deployment("x")], [pod(), deployment()]),
+    "CEL: name of a Pod template": Row(classic_cel, "object.metadata.name != 'x'", [WRITE], [pod("x"), deployment("x")], [pod(), deployment()]),
+    "CEL: optional namespace of a Pod template": Row(classic_cel, "object.metadata.?namespace.orValue('') != 'x'", [WRITE], IN_X, ELSEWHERE),
+    "CEL: test for the namespace of a Pod template": Row(classic_cel, "!has(object.metadata.namespace) || request.namespace != 'x'", [WRITE], IN_X, ELSEWHERE),
+    "CEL: equal quantities": Row(cel(), EACH("c.resources.limits.memory != '0.5'"), [WRITE], MEMORY("0.5", "500m"), MEMORY("1")),
+    "CEL: field that may be no bool": Row(cel(), "object.spec.enableServiceLinks", [Edit("add `(.*)` if", new=r"object.spec.enableServiceLinks \1")], having("spec/enableServiceLinks")(False), having("spec/enableServiceLinks")(True, MISSING)),
     "CEL: selector on a subresource": Row(lambda text: [put(cel("UPDATE", resources=["deployments/scale"], group="apps")(FEW)[0], "spec/matchConstraints/" + text, {"matchLabels": {"kubernetes.io/metadata.name": "default"}})], "objectSelector", [Edit("use a (namespaceSelector)")], scaling(5), scaling(4, MISSING)),
     "CEL: unseen scaling": Row(and_second(cel("CREATE", "UPDATE", resources=["deployments"], group="apps")(FEW), lambda text: cel("UPDATE", resources=[text.split()[0]], group="apps", name="second")(text.split()[1] + " < 5")), "", [Edit(r"also match (\S+),.* read `(.*)`", new=r"\1 \2")], scaling(5) + REPLICAS(5), scaling(4, MISSING) + REPLICAS(0, MISSING, None)),
     "CEL: weekday": Row(cel(), "object.spec.?priority.orValue(0) < 7 + int(time.toCron(time.now()).split(' ')[4])", [Edit("use `(.*)`", "int(time.toCron(time.now()).split(' ')[4])")], PRIORITY(13), PRIORITY(6, 0, MISSING, None)),
     # CEL: mutations.
-    "atomic list": Row(mutates("object.spec.tolerations.map(t, t.key).filter(key, !key.startsWith('node.')) == (has(object.spec.hostname) ? ['own', 'spot'] : ['spot'])"), "Object{spec: Object.spec{tolerations: [Object.spec.tolerations{key: 'spot', operator: 'Exists'}]}}", [Edit("JSONPatch, with `(.*)`")], [], [pod(hostname="a", tolerations=[{"key": "own", "operator": "Exists"}]), *TOLERATIONS([], MISSING, None)]),
     "atomic map": Row(mutates("object.spec.nodeSelector['a/b'] == 'c' && !('forbidden' in object.spec.nodeSelector)"), "Object{spec: Object.spec{nodeSelector: {'a/b': 'c'}}}", [Edit("JSONPatch, with `(.*)`")], SELECTOR({"forbidden": ""}), SELECTOR({}, MISSING, None, {"a/b": "wrong"})),
-    "atomic list without its parent": Row(mutates("object.spec.securityContext.supplementalGroups == [7] && object.spec.?securityContext.runAsUser.orValue(1) != 0"), "Object{spec: Object.spec{securityContext: Object.spec.securityContext{supplementalGroups: [7]}}}", [Edit("JSONPatch, with `(.*)`")], [pod(securityContext={"runAsUser": 0})], having("spec/securityContext")({}, MISSING, None)),
-    "atomic list without two parents": Row(mutates("size(object.spec.affinity.nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution) == 1"), "Object{spec: Object.spec{affinity: Object.spec.affinity{nodeAffinity: Object.spec.affinity.nodeAffinity{preferredDuringSchedulingIgnoredDuringExecution: [{'weight': 1}]}}}}", [Edit("JSONPatch, with `(.*)`")], [], having("spec/affinity")({"nodeAffinity": {}}, {}, MISSING, None)),
+    "atomic map in a native policy": Row(lambda text: as_native(mutates("object.spec.nodeSelector == {'a': 'b', 'own': 'c'}")(text)), "Object{spec: Object.spec{nodeSelector: {'a': 'b'}}}", [Edit("JSONPatch, with `(.*)`")], SELECTOR({}, MISSING), SELECTOR({"own": "c"}, {"own": "c", "a": "wrong"})),
+    "atomic map of a Service": Row(lambda text: for_services(mutates("object.spec.selector.a == 'b' && !('forbidden' in object.spec.selector)")(text)), "Object{spec: Object.spec{selector: {'a': 'b'}}}", [Edit("JSONPatch, with `(.*)`")], SELECTS({"forbidden": ""}), SELECTS({}, MISSING, {"own": "c"})),
+    "untyped item that only an evaluation finds": Row(lambda text: [put(mutates("true")(text)[0], "spec/variables", [{"name": "item", "expression": "{'name': 'scratch'}"}]), validating("result", "object.spec.volumes.exists(v, v.name == 'scratch')")], "Object{spec: Object.spec{volumes: [variables.item]}}", [Edit("as in `(.*)`", "variables.item")], [], having("spec/volumes")([{"name": "b"}], [], MISSING), warning='variable "item" is never used'),
+    "map for an apply configuration": Row(applies("object.metadata.labels.team == 'web'"), "{'metadata': {'labels': {'a': 'b'}}}", [WRITE], [], TEAM("a", MISSING) + BARE),
+    "bare keys in an apply configuration": Row(applies("object.metadata.labels.team == 'web'"), "{metadata: {labels: {'a': 'b'}}}", [Edit("is written `(.*)`")], [], TEAM("a", MISSING) + BARE),
     "untyped item": Row(mutates("object.spec.volumes.exists(v, v.name == 'a')"), "Object{spec: Object.spec{volumes: [{'name': 'a'}]}}", [Edit(WRITE.hint, "volumes: [{'name': 'a'}]")], [], having("spec/volumes")([{"name": "b"}], [], MISSING, None)),
     "slash in a patch, and a missing parent": Row(mutates("object.metadata.labels['example.com/issuer'] == 'a'"), "[JSONPatch{op: 'add', path: '/metadata/labels/example.com/issuer', value: 'a'}]", [WRITE, Edit("add the parent first if it is missing", "[JSONPatch", "(has(object.metadata.labels) ? [] : [JSONPatch{op: 'add', path: '/metadata/labels', value: {}}]) + [JSONPatch")], [], ISSUER("", "wrong", MISSING) + BARE),
     # CEL: expressions that do not compile.
     "CEL: key with a hyphen": Row(vap, "object.metadata.labels.cost-center != ''", [Edit("read it with `map(.*?)`", ".cost-center"), or_value("object.metadata.labels['cost-center']", "''")], CENTER("", MISSING, None) + BARE, CENTER("0")),
+    "CEL: test for a key with a hyphen": Row(vap, "has(object.metadata.labels.cost-center)", [Edit("test for it with `(.*)`", fill={"map": "object.metadata.?labels.orValue({})"})], CENTER(MISSING) + BARE, CENTER("", "0")),
     "CEL: has with a key": Row(vap, "has(object.metadata.labels['team'])", [Edit("for a key write `(.*)`", fill={"'a'": "'team'", "map": "object.metadata.labels"}), or_value("object.metadata.labels", "{}")], TEAM(MISSING) + BARE, TEAM("", "a")),
-    "CEL: get": Row(vap, "object.metadata.?labels.orValue({}).get('team') != 'x'", [Edit("write `map(.*)`", ".get('team')", fill={"key": "'team'"})], TEAM("x"), TEAM("", MISSING, None) + BARE),
+    "CEL: get": Row(vap, "object.metadata.?labels.orValue({}).get('team') != 'x'", [Edit("write `map(.*)`", ".get('team')", fill={"key": "'team'", "DEFAULT": "''"})], TEAM("x"), TEAM("", MISSING, None) + BARE),
     "CEL: string in an ordering": Row(cel(), "string(object.metadata.?labels.team.orValue('0')) < 5", [Edit(r"convert the string with `(\w+)", "string")], TEAM("5", "10"), TEAM("0", "4", MISSING) + BARE),
     "CEL: number in quotes": Row(cel(), "size(object.spec.?initContainers.orValue([])) < '1'", [Edit(r"write (\d+) without quotes", "'1'")], INIT(OURS), INIT([], MISSING, None)),
     "CEL: bare quantity": Row(cel(), EACH("quantity(c.?resources.limits.memory.orValue('0')).isLessThan(4Gi)"), [Edit(WRITE.hint, "4Gi")], MEMORY("16Gi"), MEMORY("512Mi", 0, MISSING) + BARE),

@@ -521,7 +521,7 @@ class MergeTranslator {
       if (named.size() > 1 && !IsFalse(HasNullKey(item, site.place))) {
         const Job::Quote quote(job_, item.StringAt(site.place.keys[0]));
         job_.Decline("the key of one of several list items could be null",
-                     "end the variable with a constant default, such as || 'none'");
+                     "end the variable with a constant default");
       }
       const Expr path = Below(site.path, Int(position++));
       if (!IsFalse(is_new))

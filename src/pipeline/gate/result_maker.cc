@@ -63,8 +63,8 @@ report::Result ResultMaker::Make(const input::Document& document, const policy::
     if (row.policy->type != nullptr && row.policy->type->verb == policy::Verb::kDelete) return out;
     // Those of the program itself say in their messages what to write.
     if (out.help.empty() && !row.policy->span.file.empty()) {
-      out.help = remedies_.For(row, out.source.missing, out.texts, VariablesOf(row, policies),
-                               is_deletion);
+      out.help = remedies_.For(row, types.FindKindOf(document.root), out.source.missing, out.texts,
+                               VariablesOf(row, policies), is_deletion);
     }
   }
   return out;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/text.h"
+#include "schema/kubernetes_version.h"
 #include "validation/node.h"
 
 namespace portcullis::validation {
@@ -140,10 +141,11 @@ std::optional<CallCost> KubernetesTextCost(std::string_view function, std::strin
   const Estimate& first = operands.front();
   if (IsOneOf(function, "url lowerAscii upperAscii substring trim"))
     return CallCost{Scan(first), first.Size()};
-  if (IsOneOf(function, "getScheme getHostname getHost getPort getQuery"))
+  const bool knows_url_parts = schema::TargetKubernetes() >= 38;
+  if (knows_url_parts && IsOneOf(function, "getScheme getHostname getHost getPort getQuery"))
     return CallCost{1, first.Size()};
   // Escaping turns one byte into at most three.
-  if (function == "getEscapedPath")
+  if (knows_url_parts && function == "getEscapedPath")
     return CallCost{1, Extent{first.Size().least, CappedProduct(first.Most(), 3)}};
   if (function == "replace") return ReplaceCost(operands);
   if (function == "split") {

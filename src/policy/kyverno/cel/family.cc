@@ -476,7 +476,7 @@ class KyvernoLoader final : public FamilyLoader {
                                policy.kind + " " + policy.name +
                                " does not have, so it can stop the policy for every object",
                            exception.span));
-      notes.back().hint = "read `object` instead, as in object.metadata.name";
+      notes.back().hint = "read `object` instead";
     }
   }
 

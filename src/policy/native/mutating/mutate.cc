@@ -19,6 +19,7 @@
 #include "policy/native/common/invocation.h"
 #include "policy/native/mutating/policy.h"
 #include "schema/cluster_schemas.h"
+#include "schema/kubernetes_version.h"
 #include "schema/schema.h"
 
 namespace portcullis::policy::native {
@@ -237,6 +238,8 @@ class Mutator {
 
   GoValues GoValuesOf(const Invocation& invocation) const {
     GoValues out;
+    // Earlier versions give CEL plain maps and lists, which a patch may copy.
+    if (schema::TargetKubernetes() < 37) return out;
     out.AddRequest(view_.request);
     if (view_.go_structs && native()) {
       out.Add(view_.object, *kind_->schema);

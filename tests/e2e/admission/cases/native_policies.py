@@ -125,6 +125,15 @@ def test_hand_over_has_no_gap(site):
     check("every request was denied or mutated", not gaps, gaps[:2])
 
 
+def test_a_patch_that_copies_stays_in_the_webhook(site):
+    start(site)
+    policy = mutating("copies", "[JSONPatch{op: 'add', path: '/data', value: object.metadata.labels}]")
+    policy["spec"] |= autogen(kind="mutating") | {"matchConditions": [{"name": "always", "expression": "true"}]}
+    site.enact(policy)
+    check("the status says why", eventually(lambda: "1.37" in str(outcome(site, policy))), outcome(site, policy))
+    check("the webhook mutates", site.create(config_map("c", labels={"a": "b"})).document["data"] == {"a": "b"})
+
+
 def random_filter(chance, fields):
     choices = {
         "kinds": chance.sample(KINDS, chance.randint(1, 2)),
