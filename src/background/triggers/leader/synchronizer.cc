@@ -97,6 +97,8 @@ void Synchronizer::Learn(const TriggerJob& job, const RuleTask& task, const Rule
   const TriggerRule& rule = *task.rule;
   const Owner owner{rule.id, job.uid};
   const Running run = std::move(running_.extract(owner).mapped());
+  // The object of a request such as a CONNECT has no UID, and holds nothing.
+  if (job.uid.empty()) return;
   if (outcome.sync) {
     for (const WantedObject& one : outcome.sync->objects) {
       generated_.Watch(one.ref.resource, /*has_old_objects=*/false);

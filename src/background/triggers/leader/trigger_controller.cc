@@ -251,7 +251,8 @@ void TriggerController::BeginPasses() {
       for (const std::string& path : state->passed) QueuePass(state, path, /*is_resync=*/true);
     }
     // A rule that holds nothing yet has no object that an earlier version has wanted.
-    if (!state->has_begun && rule.synchronizes && !synchronizer_->generated().HoldsAny({id, {}}))
+    if (!state->has_begun && rule.synchronizes && synchronizer_->generated().has_listed_all() &&
+        !synchronizer_->generated().HoldsAny({id, {}}))
       checkpoint_.rules[id].NoteSteady(rule);
     bool has_answered = true;
     for (const auto& [path, resource] : state->resources) {
