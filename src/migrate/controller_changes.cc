@@ -64,7 +64,7 @@ bool MayGenerateData(const TriggerRule& rule) {
 // Returns the end of the sentence "Kyverno keeps an edit of a generated object ...", or "" if
 // Kyverno undoes each edit, as Portcullis does.
 std::string_view WhenKyvernoKeepsEdits(const TriggerRule& rule) {
-  if (!rule.synchronizes) return {};
+  if (!rule.FollowsStoredTriggers()) return {};
   if (rule.is_cel())
     return rule.is_unlisted ? "after a restart, or once the object has been restored"
                             : "once the object has been deleted and restored";

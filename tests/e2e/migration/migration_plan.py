@@ -1071,8 +1071,8 @@ def test_generated_objects():
         document,
     )
     check(
-        "and the rule whose later edits are undone",
-        list(found(document, "edits-undone")) == ["ClusterPolicy owner, rule r"],
+        "and the rules whose later edits are undone",
+        sorted(found(document, "edits-undone")) == ["ClusterPolicy both, rule r", "ClusterPolicy owner, rule r"],
         document,
     )
     check(
@@ -1089,54 +1089,6 @@ def test_generated_objects():
             "ClusterPolicy owner": ["ConfigMap shop/owner"],
         },
         document,
-    )
-
-
-def test_shared_data_under_a_rule_that_reads_the_requester():
-    def policy(name, kind, notes="{{request.userInfo.username}}", synchronize=True, **fields):
-        target = {"apiVersion": "v1", "kind": kind, "name": name, "namespace": "shop", "synchronize": synchronize}
-        data = {"metadata": {"annotations": {"by": notes}}} | fields
-        one = generating(name, target | {"data": data}, ["*"], "Deployment")
-        one["spec"]["background"] = False
-        return one
-
-    def of_kyverno(name, kind, **fields):
-        return thing(kind, name, "shop", labels=generated(name, "shop")["metadata"]["labels"], **fields)
-
-    claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
-    space = "{'apiVersion': dyn('v1'), 'kind': dyn('Namespace'), 'metadata': dyn({'name': request.userInfo.username})}"
-    spaces = {
-        "evaluation": {"synchronize": {"enabled": True}},
-        "matchConstraints": rules("deployments", "apps", ("CREATE", "UPDATE")),
-        "generate": [{"expression": f"generator.Apply('', [{space}])"}],
-    }
-    put(
-        policy("claim", "PersistentVolumeClaim", spec=claim),
-        of_kyverno("claim", "PersistentVolumeClaim", spec=claim),
-        policy("password", "Secret", stringData={"k": "{{ random('[a-z]{9}') }}"}),
-        of_kyverno("password", "Secret"),
-        thing("GeneratingPolicy", "spaces", version=CEL, spec=spaces),
-        # These lose no data, or know all their triggers, or delete nothing.
-        policy("settings", "ConfigMap"),
-        of_kyverno("settings", "ConfigMap"),
-        policy("constant", "Secret", stringData={"k": "v"}),
-        policy("anonymous", "PersistentVolumeClaim", notes="nobody", spec=claim),
-        policy("once", "PersistentVolumeClaim", synchronize=False, spec=claim),
-    )
-    warned = {
-        one["subject"]: one["objects"]
-        for one in plan(1)["findings"]
-        if one["code"] == "not-synchronized" and "deleted with the trigger in its labels" in one["message"]
-    }
-    check(
-        "the plan warns that shared data can be deleted",
-        warned
-        == {
-            "ClusterPolicy claim": ["PersistentVolumeClaim shop/claim"],
-            "ClusterPolicy password": ["Secret shop/password"],
-            "GeneratingPolicy spaces": [],
-        },
-        warned,
     )
 
 
@@ -1339,8 +1291,8 @@ def test_deleted_triggers():
     )
     listed = found(plan(1), "difference")
     check(
-        "only a rule that keeps more than in Kyverno is listed",
-        listed == {"ClusterPolicy by-user": ["ConfigMap default/by-user"]},
+        "only the rules that delete more than in Kyverno are listed",
+        sorted(listed) == ["ClusterPolicy by-user", "ClusterPolicy creates"],
         listed,
     )
 

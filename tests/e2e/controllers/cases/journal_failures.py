@@ -212,9 +212,9 @@ def test_an_owed_clone_outlives_failed_writes(site, ns):
     site.remove(source)
     assert eventually(lambda: replica.proxy.rejected)
     replace_leader(replica)
-    becomes("the clone goes with its source", lambda: data_of(site, "clone", ns), None)
+    becomes("the clone has waited for its mark, and the next leader holds it", lambda: held(site, ns), ["clone"])
     site.put(source)
-    becomes("and returns with it", lambda: data_of(site, "clone", ns), V1)
+    becomes("until its source is back", lambda: (held(site, ns), data_of(site, "clone", ns)), ([], V1))
 
 
 def test_a_stale_clone_outlives_failed_writes(site, ns):
