@@ -261,6 +261,20 @@ std::array<std::string_view, 3> WrittenNames(std::string_view rule) {
   return {rule, without("autogen-"), without("autogen-cronjob-")};
 }
 
+// Returns the operations and subresources that the rule matches. Without the cluster's types, each
+// kind of a classic rule stands for any resource.
+std::vector<match::Rule> UnresolvedResourcesOf(const policy::FollowUp& follow_up,
+                                               const Value& document) {
+  std::vector<match::Rule> out;
+  for (const Value& rule :
+       doc::Items(MapAt(document, {"spec", "matchConstraints"}), "resourceRules"))
+    out.push_back(match::Rule::FromValue(rule));
+  if (!follow_up.index) return out;
+  for (const policy::IndexEntry::KindUse& use : follow_up.index->kinds)
+    out.push_back({{use.group}, {use.version}, {{"*", use.subresource}}, {}, use.operations});
+  return out;
+}
+
 bool IsSubresource(const match::ResourcePattern& pattern) {
   return !pattern.subresource.empty() && pattern.subresource != "*";
 }
@@ -388,8 +402,10 @@ std::vector<TriggerRule> ReadTriggerRules(const Value& policy) {
   const policy::PolicyFacts facts = kind->family == policy::Family::kKyvernoClassic
                                         ? policy::kyverno::classic::FactsOf(policy, arena)
                                         : policy::kyverno::FactsOf(policy, cel_reads);
-  for (const policy::FollowUp& follow_up : facts.follow_ups)
+  for (const policy::FollowUp& follow_up : facts.follow_ups) {
     out.push_back(TriggerRuleOf(follow_up, policy, cel_reads));
+    out.back().resources = UnresolvedResourcesOf(follow_up, policy);
+  }
   return out;
 }
 

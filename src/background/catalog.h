@@ -176,8 +176,8 @@ bool Fits(const analysis::Address& address, const doc::Value& trigger, const Obj
 std::string RuleId(std::string_view kind, std::string_view ns, std::string_view policy,
                    std::string_view rule);
 // Returns the generate and mutate-existing rules of any version of a policy, even a rejected one.
-// Their fields `policy` and `resources` are unset, and the rules of a CEL policy count as reading
-// the whole request.
+// Their `policy` is null, their `resources` tell only operations and subresources, and the rules of
+// a CEL policy count as reading the whole request.
 std::vector<TriggerRule> ReadTriggerRules(const doc::Value& policy);
 
 class Catalog {

@@ -95,7 +95,7 @@ class GeneratedValues(Scenario):
         self.write("old.yaml", *before)
         self.write("new.yaml", PINNED, *after)
         self.write("shop.yaml", obj("v1", "Namespace", "shop"))
-        decisions = json.loads(self.cli("diff old.yaml new.yaml -r shop.yaml -o json", None))["decisions"]
+        decisions = json.loads(self.cli("diff old.yaml new.yaml -r shop.yaml -o json --allow-empty", None))["decisions"]
         return {one["object"]: one["deleted"] for change in decisions for one in change.get("unwanted", [])}
 
     def test_diff_says_what_a_deleted_policy_deletes(self):

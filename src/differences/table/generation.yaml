@@ -144,7 +144,7 @@
   advice: Match only UPDATE if the objects should name the latest user
   directions: [other-object]
   level: attention
-  policy: rule.generation.synchronize && rule.generation.requester && 'CREATE' in rule.operations && 'UPDATE' in rule.operations
+  policy: rule.generation.synchronize && rule.generation.requester && (size(rule.operations) == 0 || '*' in rule.operations || 'CREATE' in rule.operations && 'UPDATE' in rule.operations)
 - id: stops-matching
   about: A synchronized object is no longer generated, for a reason that Kyverno does not act on
   peer: Kyverno does not react to some of these causes, and leaves the object as it is

@@ -4,6 +4,8 @@
 #include <ranges>
 #include <vector>
 
+#include "background/cluster/objects.h"
+
 namespace portcullis::simulation {
 namespace {
 
@@ -73,6 +75,13 @@ bool Contract::IsBarred(const Value& trigger, const std::string& key, std::uint6
 // Kyverno's once it also agrees with that rule, unless it is access.
 Adoption Contract::AdoptionOf(const Value& object, std::uint64_t time) const {
   const Writes& life = past_.LifeOf(UidOf(object));
+  // After a slow admission, only the journal shows that the object is no copy.
+  const Value& created = life.front()->after;
+  if (IsByControllers(*life.front()) && object.StringAt("kind") != "RoleBinding" &&
+      background::LastWriteOf(created).of_controllers + 1 <
+          background::CreationOf(created).seconds &&
+      past_.HasTrouble(life.front()->time, life.front()->time + kFewSeconds))
+    return Adoption::kPerhaps;
   if (std::ranges::any_of(
           life, [&](const Write* write) { return IsByControllers(*write) && write->time < time; }))
     return Adoption::kYes;

@@ -202,7 +202,7 @@ void Synchronizer::OnObject(const ObjectRef& ref, const GeneratedObject* before,
         of_holder->result.awaits_predecessor) {
       if (after == nullptr) OfferMissing(before->holder, ref);
     }
-    if (!before->possessor.empty()) {
+    if (!before->is_access) {
       for (const Owner& owner : std::exchange(awaiting_, {}))
         Queue(owner, {.urgency = Urgency::kChange});
     }

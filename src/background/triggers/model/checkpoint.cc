@@ -24,7 +24,6 @@ Value IfNotZero(std::int64_t number) { return number == 0 ? Value() : Value::Int
 void RuleRecord::TakeSettingsOf(const TriggerRule& rule) {
   lists_objects = rule.DeletesObjects();
   deletes = lists_objects && !rule.orphans;
-  matches_events = rule.MatchesEvents();
   clones_list = rule.clones_list;
   is_for_create_alone = rule.is_for_create_alone;
   is_random = rule.is_random;
@@ -70,7 +69,6 @@ base::Result<Checkpoint> Checkpoint::Parse(std::string_view text) {
         .is_recorded = BoolAt(rule, {"recorded"}),
         .deletes = BoolAt(rule, {"deletes"}),
         .lists_objects = BoolAt(rule, {"listsObjects"}) || BoolAt(rule, {"deletes"}),
-        .matches_events = BoolAt(rule, {"matchesEvents"}),
         .clones_list = BoolAt(rule, {"clonesList"}),
         .is_for_create_alone = BoolAt(rule, {"createAlone"}),
         .is_random = IntegerAt(rule, {"contentDigest"}) != 0,
@@ -112,7 +110,6 @@ std::string Checkpoint::ToJson() const {
                                     {"recorded", IfTrue(rule.is_recorded)},
                                     {"deletes", Value::Bool(rule.deletes)},
                                     {"listsObjects", IfTrue(rule.lists_objects)},
-                                    {"matchesEvents", IfTrue(rule.matches_events)},
                                     {"clonesList", Value::Bool(rule.clones_list)},
                                     {"createAlone", IfTrue(rule.is_for_create_alone)},
                                     {"contentDigest", IfNotZero(rule.is_random ? 1 : 0)},

@@ -44,7 +44,6 @@ struct RuleRecord {
   bool deletes = false;
   // `portcullis triggers list` shows those that remain.
   bool lists_objects = false;
-  bool matches_events = false;
   bool clones_list = false;
   bool is_for_create_alone = false;
   bool is_random = false;

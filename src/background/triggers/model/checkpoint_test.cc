@@ -21,8 +21,8 @@ TEST(StoredCheckpoint, AComparisonThatIsDoneDiffersFromOneThatHasNotBegun) {
 
 TEST(StoredCheckpoint, EachSettingOfARuleIsStoredOnItsOwn) {
   for (bool RuleRecord::* setting :
-       {&RuleRecord::lists_objects, &RuleRecord::matches_events, &RuleRecord::clones_list,
-        &RuleRecord::is_for_create_alone, &RuleRecord::is_random, &RuleRecord::is_removed}) {
+       {&RuleRecord::lists_objects, &RuleRecord::clones_list, &RuleRecord::is_for_create_alone,
+        &RuleRecord::is_random, &RuleRecord::is_removed}) {
     Checkpoint checkpoint;
     checkpoint.rules["r"].*setting = true;
     EXPECT_EQ(*Checkpoint::Parse(checkpoint.ToJson()), checkpoint) << checkpoint.ToJson();

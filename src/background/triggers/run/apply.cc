@@ -366,17 +366,8 @@ class Applier {
     if (created.ok() || !IsTransient(created.error())) wanted = {object.ref};
     if (!created.ok()) return created.error();
     if (MetadataField(*created, "uid").empty()) return {};
-    wanted.uid = MetadataField(*created, "uid");
-    wanted.type = TypeOf(*object.ref.resource, *created);
-    wanted.is_access = IsAccess(wanted.type, IsClone(*created));
+    NoteStoredObject(run_, *created, wanted);
     wanted.wanted_hash = HashOfWanted(content);
-    wanted.stored_hash = ContentHash(*created);
-    if (IsPossession(object.ref, *created))
-      records_.AddPossession(
-          TriggerKeyOf(run_.trigger),
-          {wanted.uid, owner_.trigger_uid, object.ref, CreationOf(*created).seconds});
-    // A slow admission makes the object look like a copy.
-    if (!CountsAsOriginal(*object.ref.resource, *created)) records_.Prove(wanted.uid, owner_);
     Confirm(wanted.uid);
     // If the clock has moved on, the object's times are not those of its creation yet.
     out_.runs_again =

@@ -52,14 +52,7 @@ class Follower {
   }
 
  private:
-  void NoteStored(const Value& stored) {
-    out_.uid = MetadataField(stored, "uid");
-    out_.type = TypeOf(*ref_.resource, stored);
-    out_.is_access = IsAccess(out_.type, IsClone(stored));
-    out_.stored_hash = ContentHash(stored);
-    if (!stored.is_null() && !CountsAsOriginal(*ref_.resource, stored))
-      records_.Prove(out_.uid, owner_);
-  }
+  void NoteStored(const Value& stored) { NoteStoredObject(run_, stored, out_); }
 
   void Confirm() {
     records_.Confirm(out_.uid, rule_.digest, evaluation_.rendering().lookups.answers);
@@ -281,6 +274,21 @@ Value WithMarks(const RuleRun& run, const RenderedObject& object, Value content,
   return IsPossession(object.ref, content) && !lacks_name
              ? WithTriggerName(content, run.trigger.name, arena)
              : content;
+}
+
+void NoteStoredObject(const RuleRun& run, const Value& stored, WantedObject& out) {
+  const ApiResource& resource = *out.ref.resource;
+  out.uid = MetadataField(stored, "uid");
+  out.type = TypeOf(resource, stored);
+  out.is_access = IsAccess(out.type, IsClone(stored));
+  out.stored_hash = ContentHash(stored);
+  if (out.uid.empty()) return;
+  const Owner owner{run.task.rule->id, std::string(MetadataField(run.object, "uid"))};
+  // A slow admission makes an object look like a copy.
+  if (!CountsAsOriginal(resource, stored)) run.task.records->Prove(out.uid, owner);
+  if (IsPossession(out.ref, stored) && GenerateLabel(stored, "trigger-uid") == owner.trigger_uid)
+    run.task.records->AddPossession(TriggerKeyOf(run.trigger), {out.uid, owner.trigger_uid, out.ref,
+                                                                CreationOf(stored).seconds});
 }
 
 std::uint64_t HashOfWanted(const Value& content) {

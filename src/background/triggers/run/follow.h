@@ -16,6 +16,9 @@ namespace portcullis::background {
 // trigger, as far as it needs them. `live` is null for a new object.
 doc::Value WithMarks(const RuleRun& run, const RenderedObject& object, doc::Value content,
                      const doc::Value& live, base::Arena& arena);
+// Describes in `out`, and in the records, an object that the rule wants and has just read or
+// written.
+void NoteStoredObject(const RuleRun& run, const doc::Value& stored, WantedObject& out);
 // Returns a hash of what the rule wants, which does not depend on who holds the object.
 std::uint64_t HashOfWanted(const doc::Value& content);
 // Reads the policy again if the task asks for that. `synchronize` may just have been turned off,

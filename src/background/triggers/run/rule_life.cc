@@ -27,12 +27,7 @@ base::Result<ObjectRef> PolicyOf(ClusterClient& client, std::string_view id,
 bool ReadSettings(const Value& policy, const std::string& id, RuleRecord& record) {
   for (const TriggerRule& rule : ReadTriggerRules(policy)) {
     if (rule.id != id) continue;
-    // Only a loaded rule knows its resources, and so whether it matches a subresource.
-    const bool matches_events = record.matches_events || rule.on_delete;
     record.TakeSettingsOf(rule);
-    record.matches_events = matches_events;
-    record.lists_objects = rule.synchronizes && !matches_events;
-    record.deletes = record.lists_objects && !rule.orphans;
     return true;
   }
   return false;
