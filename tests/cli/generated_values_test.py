@@ -9,6 +9,9 @@ CLOCK, CEL_CLOCK = "time_now_utc()", "string(time.now())"
 KEPT, UNSYNCHRONIZED = "portcullis/overwrite", "as if it lacked `synchronize`"
 
 
+NAME = "request.object.metadata.name"
+
+
 def rule(value, operations=None, synchronize=True, **more):
     target = {"apiVersion": "v1", "kind": "ConfigMap", "name": "c", "namespace": "{{request.object.metadata.name}}"}
     generate = target | {"synchronize": synchronize, "data": {"data": {"v": "{{" + value + "}}"}}}
@@ -100,17 +103,17 @@ class GeneratedValues(Scenario):
 
     def test_diff_says_what_a_deleted_policy_deletes(self):
         def with_generate(**fields):
-            policy = rule("request.name")
+            policy = rule(NAME)
             policy["spec"]["rules"][0]["generate"] |= fields
             return policy
 
         for policy, fate in (
-            (rule("request.name"), {"ConfigMap/shop/c": "afterGracePeriod"}),
+            (rule(NAME), {"ConfigMap/shop/c": "afterGracePeriod"}),
             (cel("'a'"), {"ConfigMap/shop/c": "afterGracePeriod"}),
             (with_generate(orphanDownstreamOnPolicyDelete=True), {"ConfigMap/shop/c": "never"}),
-            (of_kind("Secret", rule("request.name")), {"Secret/shop/c": "afterGracePeriod"}),
+            (of_kind("Secret", rule(NAME)), {"Secret/shop/c": "afterGracePeriod"}),
             (of_kind("Secret", rule(RANDOM)), {"Secret/shop/c": "never"}),
-            (rule("request.name", synchronize=False), {}),
+            (rule(NAME, synchronize=False), {}),
         ):
             with self.subTest(policy):
                 self.assertEqual(self.unwanted([policy], []), fate)
@@ -125,9 +128,9 @@ class GeneratedValues(Scenario):
     def test_diff_expects_no_deletion_while_a_rule_wants_the_object_or_fails(self):
         for value in ("'other'", "object.metadata.labels.absent"):
             successor = cel(value) | {"metadata": {"name": "renamed"}}
-            self.assertEqual(self.unwanted([rule("request.name")], [successor]), {})
+            self.assertEqual(self.unwanted([rule(NAME)], [successor]), {})
         once = cel("'other'", synchronize=False)
-        self.assertEqual(self.unwanted([rule("request.name")], [once]), {"ConfigMap/shop/c": "afterGracePeriod"})
+        self.assertEqual(self.unwanted([rule(NAME)], [once]), {"ConfigMap/shop/c": "afterGracePeriod"})
 
     def test_diff_says_that_clones_outlive_their_policy(self):
         self.write("none.yaml", PINNED)

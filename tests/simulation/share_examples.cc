@@ -117,6 +117,21 @@ void DataWaitsWhileTheWatchOfItsTriggersFails(PromiseCluster& c) {
 }
 
 // The seed chooses the time between the two deletions.
+void AnOlderTriggerKeepsOnlyDataAndCustomResources(PromiseCluster& c) {
+  c.AddTrigger("older");
+  const std::vector<Manifest> kept = {kClaim.Named("shared"), kDatabase.Named("shared")};
+  const std::vector<Manifest> others = {kConfigMap.Named("shared"), kBinding.Named("shared")};
+  // A GeneratingPolicy is one rule, which serves a trigger once it holds any object for it.
+  c.Apply({.objects = kept, .name = "data"});
+  c.Apply({others});
+  c.AddTrigger("a");
+  const Names before = c.Identities(kept);
+  Expect(c.Identities(others).size() == 2);
+  c.RemoveTrigger("a");
+  c.Rest();
+  Expect(c.Identities(kept) == before && !c.Has(others[0].Key()) && !c.Has(others[1].Key()));
+}
+
 void DataGoesWithItsLastTriggerDuringATakeover(PromiseCluster& c, bool is_watch_silent) {
   SharedData data(c);
   c.AddTrigger("b");
@@ -246,6 +261,7 @@ void RunShareExamples() {
   Try<ABindingWaitsForALateWatch>(ClusterWide().Seeds(5));
   Try<ATenantKeepsItsDataUnderAnotherPlan>(ClusterWide());
   Try<AClaimIsListedAfterASlowCreationWithoutAnAnswer>(ClusterWide());
+  Try<AnOlderTriggerKeepsOnlyDataAndCustomResources>(Generating());
 }
 
 }  // namespace portcullis::simulation

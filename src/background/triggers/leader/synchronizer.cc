@@ -235,6 +235,7 @@ bool Synchronizer::Release(const ObjectRef& ref, const GeneratedObject& object,
   if (was_released) return false;
   return std::ranges::any_of(wants_.WantersOf(ref, kConsideredWanters), [&](const Owner& other) {
     return other != object.holder && HasScopeOf(other.rule, object.holder.rule) &&
+           wants_.all().at(other).result.is_served &&
            !wants_.all().at(other).result.awaits_predecessor &&
            Queue(other, {.urgency = Urgency::kChange, .former = {object.holder}});
   });

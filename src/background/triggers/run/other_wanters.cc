@@ -115,7 +115,8 @@ class Asker {
     if (home != view_.own_namespace && view_.excluded_namespaces.contains(home)) return;
     std::vector<Inquiry*> asked;
     for (Inquiry* one : all) {
-      if (!one->has_heir() && one->holder != owner && rule_.CouldName(trigger, one->ref))
+      if (!one->has_heir() && one->holder != owner && rule_.CouldName(trigger, one->ref) &&
+          !IsBystander(owner, trigger, *one))
         asked.push_back(one);
     }
     if (asked.empty()) return;
@@ -127,6 +128,18 @@ class Asker {
           evaluated.ok() ? Answer(evaluation, {owner, ref}, trigger, *inquiry) : evaluated.error();
       if (!answered.ok()) inquiry->error = answered.error();
     }
+  }
+
+  // Returns true if the rule has generated the object for another trigger, and creates nothing for
+  // this older one. Such a trigger keeps only data and custom resources.
+  bool IsBystander(const Owner& owner, const Value& trigger, const Inquiry& inquiry) const {
+    if (inquiry.is_precious || inquiry.has_rule_changed || rule_.id != inquiry.holder.rule ||
+        rule_.on_existing || CreationOf(inquiry.live).seconds < inquiry.rule_since.seconds)
+      return false;
+    Moment written = CreationOf(trigger);
+    written.seconds = std::max(written.seconds, LastWriteOf(trigger).by_anyone);
+    return written < inquiry.rule_since && !records_.IsServed(owner) &&
+           records_.RequestOf(owner).empty();
   }
 
   // Evaluates again as the holder's successor, if that can make a difference.

@@ -28,8 +28,12 @@ struct Inquiry {
   Owner holder;
   ObjectNote note;
   bool is_access = false;
+  // True for data and custom resources.
+  bool is_precious = false;
   bool is_trigger_gone = false;
   bool has_rule_changed = false;
+  // When the holder's rule got its present `match`, if that is known.
+  Moment rule_since = {};
 
   std::optional<Keeper> keeper = {};
   // It is set if some trigger's answer is missing now, but may be known soon.

@@ -139,6 +139,8 @@ class SweepPass {
         HasManifestOfOthers(inquiry.live) || (note.hold && note.hold->kind == Hold::Kind::kApplied);
     facts.is_of_create_rule = settings.is_for_create_alone;
     facts.do_clones_go_with_rule = settings.clones_list && view_.predicts_kyverno();
+    one.inquiry.is_precious = IsData(facts.type) || facts.type == ObjectType::kCustomResource;
+    one.inquiry.rule_since = settings.since;
     one.inquiry.has_rule_changed = facts.rule != RuleChange::kNone;
   }
 
