@@ -7,8 +7,6 @@ from scenario import PINNED, ROOT, Scenario, classic, obj
 RANDOM, USER = "random('[a-z]{16}')", "request.userInfo.username"
 CLOCK, CEL_CLOCK = "time_now_utc()", "string(time.now())"
 KEPT, UNSYNCHRONIZED = "portcullis/overwrite", "as if it lacked `synchronize`"
-
-
 NAME = "request.object.metadata.name"
 
 
