@@ -178,6 +178,10 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
       !MapAt(MapAt(document, "spec"), "targetMatchConstraints").StringAt("expression").empty();
   if (!out.generates) return out;
 
+  const Value selecting = kind.has_rules ? follow_up.written : MapAt(document, "spec");
+  for (const std::string_view field :
+       {"match", "exclude", "context", "preconditions", "matchConstraints", "matchConditions"})
+    out.selection_digest = out.selection_digest * 31 + HashOf(FieldAt(selecting, field));
   out.equal_digests = EqualDigests(follow_up, kind.has_rules);
   out.generated_kinds = ReadGeneratedKinds(document, follow_up.written);
   if (out.is_volatile) {

@@ -85,6 +85,8 @@ struct TriggerRule : policy::FollowUpRule {
   // orphanDownstreamOnPolicyDelete.
   std::vector<std::int64_t> equal_digests;
   std::int64_t match_digest = 0;
+  // A hash of all that decides whether a generate rule applies to a trigger.
+  std::uint64_t selection_digest = 0;
   // A hash of the classic exceptions that name the rule's policy.
   std::uint64_t exceptions_digest = 0;
   std::vector<match::Rule> resources;

@@ -207,11 +207,11 @@ void NamespaceActor::ComeToRest() {
   } while ((cluster_.HasQueuedWork() || is_deleting()) && cluster_.now() < end);
 }
 
-void NamespaceActor::CauseBacklog(Dice& dice, bool may_edit_policy) {
+void NamespaceActor::CauseBacklog(Dice& dice) {
   const std::uint64_t kind = dice.Below(3);
   if (kind == 0 && !std::exchange(has_had_burst_, true)) {
     for (unsigned i = 0; i < kShops; ++i) cluster_.Create(TenantNamespace("new-" + Next()));
-  } else if (kind == 1 && may_edit_policy) {
+  } else if (kind == 1) {
     cluster_.Patch("clusterpolicies//tenant", TenantPolicy());
   } else {
     Rotate();
@@ -232,8 +232,7 @@ void NamespaceActor::PlayInBacklog(const NamespaceStep& step, Dice& dice) {
     for (unsigned number = kFirstShop; number != kFirstShop + kShops; ++number)
       cluster_.Delete(Fill("configmaps/%1/deny", {ShopName(number)}));
   } else {
-    // After an edit of its own rule, a revocation waits for the grace period.
-    CauseBacklog(dice, step.action != NamespaceAction::kRevokeInBacklog);
+    CauseBacklog(dice);
   }
   cluster_.RunFor(kUntilQueuedMilliseconds);
   if (step.action == NamespaceAction::kRepairInBacklog) {

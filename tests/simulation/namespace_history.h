@@ -78,7 +78,7 @@ class NamespaceActor {
   void CopyDeny(unsigned number, bool keeps_managed_fields);
   void DelayWrites(Dice& dice);
   void Rotate();
-  void CauseBacklog(Dice& dice, bool may_edit_policy);
+  void CauseBacklog(Dice& dice);
   void PlayInBacklog(const NamespaceStep& step, Dice& dice);
 
   Cluster& cluster_;

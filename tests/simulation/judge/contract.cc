@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "background/cluster/objects.h"
+#include "json/json.h"
 
 namespace portcullis::simulation {
 namespace {
@@ -19,6 +20,16 @@ std::vector<const Wanted*> WishesForSecret(const Timeline& past, const Value& ob
     }
     // No history gives one name to Secrets of different sorts.
     if (!out.empty()) break;
+  }
+  return out;
+}
+
+// Returns the parts of the rule that select its triggers.
+std::set<std::string> SelectionOf(const Rule& rule) {
+  std::set<std::string> out;
+  for (const Value& part : rule.parts) {
+    for (const std::string_view field : {"match", "preconditions"})
+      out.insert(json::ToString(doc::FieldAt(part, field)));
   }
   return out;
 }
@@ -165,11 +176,13 @@ Fate Contract::FateByTable(const Value& object, const Moment& moment) const {
   const Wish* wish = HoldersWish(object, moment);
   // Something counts as unchanged if the holder has ever wanted the object with it as it is now.
   bool is_rule_unchanged = false;
+  bool is_selection_unchanged = false;
   bool are_answers_unchanged = wish == nullptr || wish->outcome.answers.empty();
   for (const Moment& earlier : past_.Between(0, moment.from)) {
     const Wish* old = HoldersWish(object, earlier);
     if (old == nullptr || old->Find(object) == nullptr) continue;
     is_rule_unchanged |= rule != nullptr && old->rule->text == rule->text;
+    is_selection_unchanged |= rule != nullptr && SelectionOf(*old->rule) == SelectionOf(*rule);
     are_answers_unchanged |= wish != nullptr && old->outcome.answers == wish->outcome.answers;
   }
   const auto trigger = moment.objects.find(KeyOfObject(past_.TriggerOf(object)));
@@ -180,7 +193,8 @@ Fate Contract::FateByTable(const Value& object, const Moment& moment) const {
   if (!are_answers_unchanged)
     return {sort == Sort::kAccess || IsClone(object) ? kGoesAfterGrace : kStays,
             "a lookup's answer has changed"};
-  if (!is_rule_unchanged) return {kGoesAfterGrace, "its rule is edited or deleted"};
+  if (!is_rule_unchanged && (wish != nullptr || !is_selection_unchanged))
+    return {kGoesAfterGrace, "its rule is edited or deleted"};
   return {sort == Sort::kCustomResource ? kGoesAfterGrace : kGoesAtOnce, "its trigger has changed"};
 }
 

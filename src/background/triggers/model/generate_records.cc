@@ -185,10 +185,13 @@ void GenerateRecords::EditNote(const std::string& uid,
   edit(notes_[uid]);
 }
 
-void GenerateRecords::Confirm(const std::string& uid, std::int64_t rule_digest,
+void GenerateRecords::Confirm(const std::string& uid, const TriggerRule& rule,
                               const Answers& answers) {
   const std::lock_guard lock(mutex_);
-  notes_[uid] = {.is_confirmed = true, .rule_digest = rule_digest, .answers = answers};
+  notes_[uid] = {.is_confirmed = true,
+                 .rule_digest = rule.digest,
+                 .selection_digest = rule.selection_digest,
+                 .answers = answers};
 }
 
 void GenerateRecords::ForgetObject(const std::string& uid) {

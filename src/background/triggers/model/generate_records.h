@@ -63,8 +63,9 @@ struct ObjectNote {
   bool is_proven = false;
   // True if the object needs no comparison, because Kyverno was about to update or delete it.
   bool is_approved = false;
-  // The digest of the rule, and the answers to its lookups, when it last wanted the object.
+  // The digests of the rule, and the answers to its lookups, when it last wanted the object.
   std::int64_t rule_digest = 0;
+  std::uint64_t selection_digest = 0;
   Answers answers = {};
   // If this is the object's holder, that holder no longer wants it, and another may take it over.
   std::shared_ptr<const Owner> released_by = {};
@@ -103,8 +104,8 @@ class GenerateRecords {
   void SetHold(const std::string& uid, const Owner& holder, const std::optional<Hold>& hold);
   // Returns true if the object is held, or must first be compared with its rule.
   bool MayBeHeld(const ObjectNote& note, std::int64_t created) const;
-  // Notes that the rule with this digest wants the object, given these answers to its lookups.
-  void Confirm(const std::string& uid, std::int64_t rule_digest, const Answers& answers);
+  // Notes that the rule wants the object, given these answers to its lookups.
+  void Confirm(const std::string& uid, const TriggerRule& rule, const Answers& answers);
   // Stores that a rule has wanted the object, although its managedFields make it look like a copy.
   void Prove(const std::string& uid, const Owner& holder);
   void CompareUntil(std::int64_t seconds);

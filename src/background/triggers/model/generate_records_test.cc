@@ -76,7 +76,7 @@ TEST_F(Records, AHoldStaysInItsEntryUntilItEnds) {
   records_.SetHold("object", other, Hold{.wanted = 7});
   EXPECT_EQ(records_.TakeChanges(), keys);
 
-  records_.Confirm("object", 1, {});
+  records_.Confirm("object", TriggerRule(), {});
   records_.ForgetObject("object");
   EXPECT_FALSE(records_.NoteOf("object").is_confirmed);
   EXPECT_EQ(records_.NoteOf("object").hold, Hold{.wanted = 7});

@@ -143,7 +143,7 @@ class Applier {
     });
     if (known != task_.known.end() && !known->uid.empty()) out.known = &*known;
     if (out.known != nullptr && known->is_intact && !rule_.is_volatile &&
-        known->wanted_hash == HashOfWanted(object.content) && !IsClone(object.content)) {
+        known->wanted_hash == HashOfWanted(object.content)) {
       out.standing = Standing::kIntact;
       return out;
     }
@@ -344,7 +344,7 @@ class Applier {
   }
 
   void Confirm(const std::string& uid) {
-    records_.Confirm(uid, rule_.digest, evaluation_.rendering().lookups.answers);
+    records_.Confirm(uid, rule_, evaluation_.rendering().lookups.answers);
   }
 
   base::Result<void> Create(const RenderedObject& object, const Name& name, WantedObject& wanted) {

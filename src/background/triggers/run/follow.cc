@@ -54,9 +54,7 @@ class Follower {
  private:
   void NoteStored(const Value& stored) { NoteStoredObject(run_, stored, out_); }
 
-  void Confirm() {
-    records_.Confirm(out_.uid, rule_.digest, evaluation_.rendering().lookups.answers);
-  }
+  void Confirm() { records_.Confirm(out_.uid, rule_, evaluation_.rendering().lookups.answers); }
 
   bool HasLabelsOfWanted() {
     return doc::DataEqual(LabelsOf(Relabelled(live_, wanted_, arena_)), LabelsOf(live_));
@@ -293,7 +291,8 @@ void NoteStoredObject(const RuleRun& run, const Value& stored, WantedObject& out
 
 std::uint64_t HashOfWanted(const Value& content) {
   base::Arena arena;
-  return ContentHash(Relabelled(content, Value::EmptyMap(), arena));
+  return ContentHash(Relabelled(content, Value::EmptyMap(), arena)) ^
+         HashOf(Value::String(GenerateLabel(content, "source-uid")));
 }
 
 base::Result<void> CheckPolicy(const RuleRun& run) {

@@ -171,6 +171,10 @@ class SweepPass {
       return in_doubt(evaluation.doubt(), evaluation.rendering().exception());
     PC_ASSIGN(const bool awaits_exception, policies_.AwaitsException(*rule));
     if (awaits_exception) return Transient("a new PolicyException is not loaded yet");
+    // An edit is not the cause if the rule selects triggers as before, and no longer selects this.
+    if (!evaluation.rendering().may_apply() && inquiry.note.is_confirmed &&
+        inquiry.note.selection_digest == rule->selection_digest)
+      one.facts.rule = RuleChange::kNone;
     one.facts.has_lookup_changed =
         !task_.trusts_lookups &&
         HasChangedAnswer(inquiry.note.answers, evaluation.rendering().lookups.answers);

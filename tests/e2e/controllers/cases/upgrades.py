@@ -100,7 +100,9 @@ if EARLIER:
     def test_an_upgrade_and_a_rollback_change_no_object(site, ns):
         replica = fill(site, ns)
         holds = ["creates-gone", "named-a"]
-        check("the plan shows what will be held", planned(site) == dict.fromkeys(holds, "hold"), planned(site))
+        annotated = dict.fromkeys(["db", "login-a", "login-b"], "update")
+        plan = dict.fromkeys(holds, "hold") | annotated
+        check("the plan shows what will be held, and the Secrets to annotate", planned(site) == plan, planned(site))
         for step, binary in (("upgrade", None), ("rollback", EARLIER), ("second-upgrade", None)):
             replica = switch(site, ns, replica, binary, step)
         becomes("the binding that 0.9 has left is held too", lambda: sorted(held(site)), holds)
