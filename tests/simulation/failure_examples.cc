@@ -149,6 +149,16 @@ void AnAbsentFieldInAPreconditionIsNeitherRetriedNorStored(PromiseCluster& c, bo
   Expect(c.Has(kConfigMap.Key()));
 }
 
+void NoAccessIsDeletedByAnOutdatedPolicy(PromiseCluster& c) {
+  c.Apply({{kBinding}});
+  c.AddTrigger("a");
+  c.StallPolicies(kMinute);
+  c.Apply({.objects = {kBinding}, .synchronizes = false});
+  c.RemoveTrigger("a");
+  c.Rest();
+  Expect(c.Has(kBinding.Key()));
+}
+
 void RemovingAnOptInLabelEndsOnlyAccess(PromiseCluster& c) {
   c.Apply({.objects = {kBinding, kPullSecret, kConfigMap}, .when = Condition{"<v>", "first"}});
   c.AddTrigger("a");
@@ -186,6 +196,7 @@ void RunFailureExamples() {
   }
   Try<RemovingAnOptInLabelEndsOnlyAccess>(ClusterWide());
   Try<AnyOtherAbsentFieldDeletesNothing>(ClusterWide());
+  Try<NoAccessIsDeletedByAnOutdatedPolicy>(Generating());
 }
 
 }  // namespace portcullis::simulation

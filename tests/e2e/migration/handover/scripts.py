@@ -59,9 +59,12 @@ class Scripts:
         (self.cluster.work / "plan.txt").write_text(done.stdout + done.stderr)
         if done.returncode not in (0, 1):
             raise SystemExit(f"migrate plan: {done.stdout}{done.stderr}")
+        plan = dict(json.loads((self.folder / "plan.json").read_text()))
+        is_exposed = any(finding["code"] == "secrets-exposed" for finding in plan["findings"])
+        accepted = {"acceptSecretExposure": True} if is_exposed else {}
         if not has_defaults:
-            (self.folder / "my-values.yaml").write_text(json.dumps(OWN_VALUES))
-        return dict(json.loads((self.folder / "plan.json").read_text()))
+            (self.folder / "my-values.yaml").write_text(json.dumps(OWN_VALUES | accepted))
+        return plan
 
     def status(self) -> Object:
         return dict(json.loads(self.migrate("status", "-o", "json").stdout))
