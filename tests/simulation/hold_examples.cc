@@ -89,6 +89,22 @@ void HeldAccessFollowsItsNextChange(PromiseCluster& c) {
   Expect(c.BoundUsers() == Names{"a-third"} && c.ValueOf(kPullSecret.Key()) == "third");
 }
 
+// The source changes while no engine runs, as it can during a cut-over.
+void AHeldCloneFollowsTheNextChangeOfItsSource(PromiseCluster& c) {
+  const Manifest clone{.name = "settings", .source_ns = "vault"};
+  c.Add(Manifest{.name = "settings", .value = "first"}.In("vault"));
+  c.Apply({{clone}});
+  c.AddTrigger("a");
+  c.LoseJournal();
+  c.SetValue(clone.In("vault"), "second");
+  c.Lead();
+  Expect(c.Held() == Names{"settings"} && c.ValueOf(clone.Key()) == "first");
+  c.SetValue(clone.In("vault"), "third");
+  Expect(c.ValueOf(clone.Key()) == "third");
+  c.Rest();
+  Expect(c.Held().empty());
+}
+
 void EndingAHoldKeepsThePassword(PromiseCluster& c) {
   c.Apply(
       {{Manifest{.kind = "Secret", .content = R"("stringData":{"v":"<random>","host":"db"})"}}});
@@ -173,6 +189,7 @@ void RunHoldExamples() {
     Try<WhatNobodyWantsIsHeld>(variants);
   }
   Try<HeldAccessFollowsItsNextChange>(ClusterWide());
+  Try<AHeldCloneFollowsTheNextChangeOfItsSource>(ClusterWide());
   Try<EndingAHoldKeepsThePassword>(Generating());
   Try<AHoldOfASharedObjectOutlastsItsTriggerAndACrash>(Classic().Seeds(4));
   Try<ACrashDuringTheComparisonLosesNoHold>(Classic().Seeds(4));

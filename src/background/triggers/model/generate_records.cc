@@ -298,10 +298,9 @@ void GenerateRecords::Tidy(const std::set<std::string>& rules,
   std::erase_if(notes_, [&](const auto& note) { return !may_have_object(note.first); });
 }
 
-bool StaysHeld(const ObjectNote& note, bool is_access, std::uint64_t wanted) {
+bool StaysHeld(const ObjectNote& note, bool follows_changes, std::uint64_t wanted) {
   if (!note.hold || note.hold->wanted == Hold::kNotCompared) return true;
-  const bool follows_changes = is_access || note.hold->kind == Hold::Kind::kTimes;
-  return !follows_changes || note.hold->wanted == wanted;
+  return (!follows_changes && note.hold->kind != Hold::Kind::kTimes) || note.hold->wanted == wanted;
 }
 
 }  // namespace portcullis::background

@@ -160,8 +160,9 @@ class GenerateRecords {
 };
 
 // Returns true if the object stays held now that its rule wants `wanted`, which is a value for
-// Hold::wanted. Call it if MayBeHeld is true, and the object does not agree with its rule.
-bool StaysHeld(const ObjectNote& note, bool is_access, std::uint64_t wanted);
+// Hold::wanted. Call it if MayBeHeld is true, and the object does not agree with its rule. With
+// `follows_changes`, the hold ends when the rule wants something else than at the comparison.
+bool StaysHeld(const ObjectNote& note, bool follows_changes, std::uint64_t wanted);
 
 }  // namespace portcullis::background
 

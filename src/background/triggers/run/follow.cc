@@ -119,7 +119,8 @@ class Follower {
       run_.out.sync->held.push_back(LeftApplied(ref_));
       return true;
     }
-    if (!StaysHeld(note_, out_.is_access, wanted_hash)) return false;
+    const bool follows_changes = out_.is_access || (IsClone(live_) && !IsData(out_.type));
+    if (!StaysHeld(note_, follows_changes, wanted_hash)) return false;
     PC_ASSIGN(const bool differs, Differs(wanted_));
     if (!differs) return false;
     Hold hold{Hold::Kind::kCompared, wanted_hash};
