@@ -154,7 +154,13 @@ def test_resync_writes_no_normalized_value(site, ns):
         lambda: (stored(site, claim) or {}).get("spec", {}).get("resources"),
         {"requests": {"storage": "1Gi"}},
     )
-    assert eventually(lambda: replica.proxy.calls.count(("GET", site.api.obj_path(claim))) >= 5)
+    # A resync reads no object that is known to be intact, but a new leader compares each one.
+    stop(replica)
+    read = ("GET", site.api.obj_path(claim))
+    reads = replica.proxy.calls.count(read)
+    replica.start()
+    assert eventually(lambda: replica.proxy.calls.count(read) > reads)
+    settle(replica)
     check(
         "it is written once",
         [call[0] for call in writes(replica, "persistentvolumeclaims")] == ["POST"],
@@ -485,7 +491,7 @@ def test_copied_labels_and_stale_policies(site, ns):
     assert eventually(lambda: replica.metric("portcullis_source_problems"))
     site.patch(policy, {"spec": {"evaluation": {"synchronize": {"enabled": False}}}})
     site.remove(account("b", ns))
-    assert eventually(lambda: "is not the one that is loaded" in replica.log())
+    assert eventually(lambda: f"ConfigMap {ns}/p-b of GeneratingPolicy p" in replica.log())
     replica.proxy.heal()
     settle(replica)
     check("an outdated policy deletes nothing", data_of(site, "p-b", ns) == V1)
