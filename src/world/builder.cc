@@ -9,7 +9,7 @@
 #include "doc/path.h"
 #include "input/source_names.h"
 #include "world/content_hash.h"
-#include "world/environment_names.h"
+#include "world/environments_of_files.h"
 #include "world/kyverno_context.h"
 #include "world/load_hints.h"
 #include "world/lookups.h"
@@ -44,25 +44,6 @@ bool IsKyvernoConfig(const Document& document) {
 // Where the object is written; nowhere when it has no document of its own.
 base::SourceSpan SpanOf(const Document& document) {
   return document.source.text().empty() ? base::SourceSpan() : document.Locate({});
-}
-
-// Returns false if none of `files` can belong to another environment than a manifest. The run then
-// needs no view for each file, which takes time.
-bool MayNameSeveralEnvironments(const FileNames& files,
-                                const std::vector<input::DocumentStream*>& streams) {
-  if (files.empty()) return false;
-  std::set<std::string_view> names;
-  AddEnvironmentsOfPath(AbsoluteName("."), names);
-  for (const std::string& file : files) AddEnvironmentsOfPath(input::RenderedSource(file), names);
-  if (names.empty()) return false;
-  for (const input::DocumentStream* stream : streams) {
-    for (const input::InputFile& file : stream->files()) {
-      if (names.size() > 1) return true;
-      if (file.path == "-") return true;  // its documents may name their own files
-      AddEnvironmentsOfPath(input::RenderedSource(file.path), names);
-    }
-  }
-  return names.size() > 1;
 }
 
 }  // namespace
