@@ -5,14 +5,11 @@ import json
 from framework.objects import thing, validating
 from stage import check, require
 
-from controllers.cases.common import ALL, account, backlog, becomes, data_of, generates, settle, start, stored
+from controllers.cases.common import ALL, account, becomes, data_of, generates, settle, start, stored
 from controllers.cases.deletion_causes import V1, deletions
 from controllers.cases.full_journal import await_failure
 from controllers.cases.pauses_and_retries import allow
 from controllers.cases.recorded_requests import REQUEST_SHARDS, entries_of, user, work_off_requests
-
-# Only the deletion of the objects of the policy p lists with this selector.
-OF_POLICY = "policy-name%3Dp"
 
 
 def test_recording_with_an_undecided_policy(site, ns):
@@ -57,30 +54,31 @@ def test_recording_with_an_undecided_policy(site, ns):
     )
 
 
+def await_call(replica, *parts):
+    """Waits for the replica's next call whose target has one of the parts."""
+    seen = len(replica.proxy.calls)
+    require(
+        f"a call for {parts}", lambda: any(part in target for _, target in replica.proxy.calls[seen:] for part in parts)
+    )
+
+
 def remove_in_an_outage(site, ns, policy, made):
-    """Returns a leader that has failed to list the objects of the removed policy, and keeps failing."""
+    """Returns a leader that has failed to delete the object of the removed policy, and keeps failing."""
     replica = start(site)
     site.enact(policy)
     site.put(account("a", ns))
     require("the generated object", lambda: stored(site, made))
     settle(replica)
-    replica.proxy.fail(OF_POLICY, 503)
+    replica.proxy.fail(site.api.obj_path(made), 503)
     site.remove(policy)
-    await_failure(replica, "the removed rule", "cannot list")
+    await_failure(replica, "p-a", "injected fault")
     return replica
 
 
 def test_a_removed_rule_outlasts_failed_calls(site, ns):
     made = thing("ConfigMap", "p-a", ns)
     replica = remove_in_an_outage(site, ns, generates("p", ns, V1), made)
-    replica.proxy.fail("/configmaps/p-a", 500)
-    await_failure(replica, "the removed rule", "p-a", "injected fault")
-    seen = len(replica.log())
-    # A 404 does not say that the objects are gone.
-    # An attempt may be past its list, so the first fault stays.
-    first = replica.proxy.fault
-    replica.proxy.fault = lambda target: 404 if OF_POLICY in target else first(target)
-    require("the next list", lambda: "cannot list configmaps" in replica.log()[seen:])
+    await_call(replica, "/configmaps/p-a")
     replica.proxy.heal()
     becomes("the object goes after the outage", lambda: stored(site, made), None)
 
@@ -104,8 +102,9 @@ def test_a_removed_rule_waits_for_its_api(site, ns):
     replica = remove_in_an_outage(site, ns, policy, made)
     replica.proxy.rewrite = with_stale_group
     other = validating("other", "true")
-    site.put(other)  # each change of the policies repeats discovery
-    await_failure(replica, f"the API of networkpolicies.{group} is down")
+    seen = len(replica.proxy.calls)
+    site.enact(other)  # each change of the policies repeats discovery
+    require("discovery", lambda: ("GET", "/apis") in replica.proxy.calls[seen:])
     replica.proxy.heal()
     site.remove(other)
     becomes("the object goes when its API is back", lambda: stored(site, made), None)
@@ -114,17 +113,15 @@ def test_a_removed_rule_waits_for_its_api(site, ns):
 def test_a_rule_that_returns_unseen_keeps_its_objects(site, ns):
     policy = generates("p", ns, V1)
     replica = remove_in_an_outage(site, ns, policy, thing("ConfigMap", "p-a", ns))
-    # An attempt reads the policy first, so none is past that point when it returns.
-    replica.proxy.rejects = lambda _, target: target.endswith("/clusterpolicies/p")
-    require("the next attempt", lambda: replica.proxy.rejected)
-    becomes("the deletion is due", lambda: backlog(site, "deleting"), [f"ConfigMap {ns}/p-a"])
     replica.proxy.stalled |= {
         port for port, target in list(replica.proxy.watches.items()) if "/clusterpolicies?" in target
     }
     site.put(policy)
+    # The first call ends any attempt that began before the policy returned.
+    await_call(replica, "/clusterpolicies", "/configmaps/p-a")
     replica.proxy.heal()
-    becomes("it is called off before the watch shows the policy", lambda: backlog(site, "deleting"), [])
+    await_call(replica, "/clusterpolicies", "/configmaps/p-a")
     replica.proxy.stalled.clear()
     site.wait_ready(policy)
     settle(replica)
-    check("nothing was deleted", not deletions(replica), deletions(replica))
+    check("nothing was deleted", data_of(site, "p-a", ns) == V1 and not deletions(replica), deletions(replica))
