@@ -97,7 +97,7 @@
     rule.generation.synchronize && (rule.family == 'cel' ? rule.generation.deletesSometimes || rule.kind == 'NamespacedGeneratingPolicy'
     : rule.fields.exists(f, f.path == 'generate/foreach' && f.item) || rule.reads.exists(r, r.at in ['generate/name', 'generate/namespace'] && r.whole &&
     !(r.path in ['object/metadata/name', 'object/metadata/namespace', 'object/metadata/uid', 'request/name', 'request/namespace'])))
-  request: m.?change.orValue('') == 'deleted' && m.request.role == 'trigger' && m.request.operation == 'WRITE'
+  request: m.?change.orValue('') == 'deleted' && m.request.role in ['trigger', 'namespace'] && m.request.operation == 'WRITE'
 - id: lookups-end-access
   about: A synchronized rule has a lookup, and generates RBAC objects
   peer: Kyverno keeps them until the trigger or the policy changes
@@ -226,6 +226,7 @@
   request: >-
     m.?change.orValue('') == 'created' && (rule.generation.existing && m.request.role in ['policy', 'restart', 'source'] ||
     rule.generation.synchronize && m.request.role in ['downstream', 'target'] && m.steps.exists(s, s.role == 'restart')) ||
+    m.?change.orValue('') == 'deleted' && rule.generation.synchronize && m.steps.exists(s, s.role == 'restart') ||
     m.?change.orValue('') == 'not updated' && m.request.role == 'trigger' && rule.generation.existing && size(rule.lookups) != 0
 - id: runs-at-start
   about: The controller restarts, and a rule without `synchronize` applies to existing objects
