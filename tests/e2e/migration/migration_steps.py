@@ -253,23 +253,12 @@ def test_interruptions():
 
 
 def check_the_last_step():
-    """No controller runs here, so the test writes the checkpoint of a leader that checks the triggers."""
-
-    def store(**record):
-        rules = {"ClusterPolicy//team/r": {"apiVersion": "kyverno.io/v1", **record}}
-        packed = base64.b64encode(gzip.compress(json.dumps({"version": 1, "rules": rules}).encode())).decode()
-        patch = json.dumps({"data": {"checkpoint": packed}})
-        site.kubectl("-n", "gate", "patch", "secret", "portcullis-journal-0", "--patch", patch)
-
-    store(predicted=True)
-    status, text, _ = runner.script("stop-predicting.sh", MIGRATE_ACCEPT_CHANGES="yes", MIGRATE_TIMEOUT="5s")
-    check(
-        "the last step waits until deletions are no longer held",
-        status != 0 and "checked all triggers of ClusterPolicy team, rule r" in text,
-        text[-2500:],
-    )
-    store()
-    check("and then ends", site.migrate("status", "--before=stop-predicting")[0] == 0)
+    """No controller runs here, so the test writes the checkpoint of a leader of release 0.9 that predicted Kyverno."""
+    rules = {"ClusterPolicy//team/r": {"apiVersion": "kyverno.io/v1", "predicted": True}}
+    packed = base64.b64encode(gzip.compress(json.dumps({"version": 1, "rules": rules}).encode())).decode()
+    patch = json.dumps({"data": {"checkpoint": packed}})
+    site.kubectl("-n", "gate", "patch", "secret", "portcullis-journal-0", "--patch", patch)
+    check("such a checkpoint does not delay the last step", site.migrate("status", "--before=stop-predicting")[0] == 0)
 
 
 def test_uninstall():

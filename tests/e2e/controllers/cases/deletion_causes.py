@@ -388,8 +388,10 @@ def test_terminating_namespace(site, ns):
     site.enact(generates("p", ns, V1))
     site.put(account("a", ns))
     becomes("it generates", lambda: data_of(site, "p-a", ns), V1)
-    settle(replica)  # a run for the new trigger creates the object without looking at the Namespace
+    settle(replica)
     site.remove(thing("Namespace", ns))
+    # This API server runs without NamespaceLifecycle, which refuses new objects in such a Namespace.
+    replica.proxy.fault = lambda target: 403 if target.partition("?")[0].endswith(f"/{ns}/configmaps") else None
     site.remove(thing("ConfigMap", "p-a", ns))
     assert eventually(lambda: replica.proxy.calls.count(("GET", f"/api/v1/namespaces/{ns}")))
     settle(replica)

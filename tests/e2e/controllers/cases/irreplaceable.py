@@ -24,10 +24,10 @@ def for_tenants(name, ns, *parts, operations=("CREATE",), **variables):
     return policy
 
 
-def planned(site):
+def planned(site, *options):
     """The action for each name."""
     words = ["scan", "--plan", "--controllers=generate", "-o", "json", f"--kubeconfig={site.kubectl.config}"]
-    done = subprocess.run([stage.BINARY, *words], capture_output=True, text=True, check=False)
+    done = subprocess.run([stage.BINARY, *words, *options], capture_output=True, text=True, check=False)
     return {one["resource"]["name"]: one["action"] for one in json.loads(done.stdout)["changes"]}
 
 
