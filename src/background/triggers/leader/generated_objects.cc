@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "background/cluster/objects.h"
 #include "background/cluster/permissions.h"
+#include "background/triggers/leader/served_version.h"
 
 namespace portcullis::background {
 namespace {
@@ -112,12 +114,8 @@ void GeneratedObjects::OnEvent(const Watched& watched, const Informer::Key& key,
 }
 
 void GeneratedObjects::FollowVersions() {
-  for (auto& [name, watched] : watched_) {
-    const ResourcePtr current = env_.client.resources()->Served(*watched.resource);
-    if (current == nullptr || current->version == watched.resource->version) continue;
-    watched.resource = current;
-    watched.informer->Move(current->Path());
-  }
+  for (auto& [name, watched] : watched_)
+    FollowServedVersion(*env_.client.resources(), watched.resource, *watched.informer);
 }
 
 bool GeneratedObjects::is_synced() const {

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 
+#include "background/triggers/leader/served_version.h"
 #include "json/json.h"
 #include "policy/kyverno/classic/match.h"
 
@@ -97,12 +98,8 @@ void LookupWatches::Retain(const std::function<bool(const Owner&)>& keep) {
 }
 
 void LookupWatches::FollowVersions() {
-  for (auto& [name, watched] : watched_) {
-    const ResourcePtr current = env_.client.resources()->Served(*watched.resource);
-    if (current == nullptr || current->version == watched.resource->version) continue;
-    watched.resource = current;
-    watched.informer->Move(current->Path());
-  }
+  for (auto& [name, watched] : watched_)
+    FollowServedVersion(*env_.client.resources(), watched.resource, *watched.informer);
 }
 
 }  // namespace portcullis::background

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "background/triggers/leader/active_rule.h"
+#include "background/triggers/model/downstream.h"
 #include "background/triggers/model/timed_decisions.h"
 #include "controllers/work_queue.h"
 

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "background/cluster/objects.h"
 #include "background/triggers/model/downstream.h"
 #include "schema/schema.h"
 
