@@ -85,7 +85,7 @@ class Planner {
       if (one.holder.rule.empty()) return;
       suspects_[one.holder].push_back(one);
       if (IsClone(object)) sources_.emplace(one.holder.rule, GenerateLabel(object, "source-uid"));
-      if (IsPossession(one.ref, object) && CountsAsOriginal(*resource, object))
+      if (IsPossession(one.ref, object) && records_->NoteOf(one.uid).IsOriginal(*resource, object))
         records_->AddPossession(
             TriggerKeyOf(*view_.catalog, one.ref, object),
             {one.uid, one.holder.trigger_uid, one.ref, CreationOf(object).seconds});
@@ -185,7 +185,11 @@ class Planner {
       };
       return std::ranges::any_of(outcome.sync->objects, is_it);
     });
-    for (Suspect& one : suspects_.at(owner)) one.trigger_name = ref.name;
+    for (Suspect& one : suspects_.at(owner)) {
+      one.trigger_name = ref.name;
+      if (outcome.sync->doubt == Doubt::kUnknownRequest)
+        ShowLeft(LeftInDoubt(one.ref, Doubt::kUnknownRequest));
+    }
   }
 
   bool IsWorthASweep(const Suspect& suspect) const {
@@ -320,7 +324,9 @@ StoredState FindJournal(ClusterClient& client, const PolicyView& view) {
       return std::move(*stored);
   }
   StoredState out;
-  if (!view.kyverno_compat) out.checkpoint.compares_until = 0;
+  const auto is_from_file = [](const TriggerRule& rule) { return rule.policy->uid.empty(); };
+  if (!view.kyverno_compat && std::ranges::any_of(view.catalog->rules(), is_from_file))
+    out.checkpoint.compares_until = 0;
   return out;
 }
 

@@ -39,8 +39,8 @@ void PlanChanges(ClusterClient& client, const PolicyView& view,
                  const PlanSink& sink);
 
 // Returns the journal of the cluster's only installation with the default name. If there is none,
-// or it cannot be read, the result is that of a first start with --kyverno-compat, and otherwise
-// that of controllers which have compared all objects.
+// or it cannot be read, the result is that of a first start. Outside a migration, policies from
+// files are then taken for an edit, which follows the comparison of that start.
 StoredState FindJournal(ClusterClient& client, const PolicyView& view);
 
 }  // namespace portcullis::background

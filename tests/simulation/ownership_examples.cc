@@ -85,6 +85,22 @@ void ARuleLeavesCopiesAlone(PromiseCluster& c) {
   for (const std::string& key : copies) Expect(c.WritesOf(key) == 0 && c.IsListed(key));
 }
 
+// The copy's managedFields are as new as the copy itself, so their times prove nothing.
+void ACopyOfANewObjectStays(PromiseCluster& c, bool is_access) {
+  const Manifest object = is_access ? kBinding : kClaim;
+  c.Apply({{object}});
+  c.AddTrigger("first");  // starts the watch of this kind
+  c.Create(Trigger{}.Json());
+  Expect(c.RunUntil([&] { return c.Has(object.Key()); }));
+  CopyAs(c, object.Key(), "copy", /*keeps_managed_fields=*/true);
+  c.RunFor(kStep);
+  c.Restart();
+  c.RemoveTrigger("a");
+  c.Rest();
+  Expect(!c.Has(object.Key()));
+  Expect(c.WritesOf(object.Key("copy")) == 0 && c.IsListed(object.Key("copy")));
+}
+
 void AMutatedCopyStaysACopy(PromiseCluster& c) {
   c.Apply({});
   c.AddTrigger("a");
@@ -287,6 +303,7 @@ void RunOwnershipExamples() {
   Try<ForgedLabelsObtainNoCloneAndDeleteNothing>(ClusterWide());
   Try<ATeamThatOptsOutKeepsItsOwnObjectOfThatName>(ClusterWide());
   for (const bool flag : {false, true}) {
+    Try<ACopyOfANewObjectStays>(ClusterWide().Seeds(3), flag);
     Try<AnObjectThatIsAppliedInItsGracePeriodStays>(ClusterWide(), flag);
     Try<ARestoredTenantKeepsItsDataAndFollowsAgain>(ClusterWide(), flag);
   }

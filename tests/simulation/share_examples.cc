@@ -102,6 +102,26 @@ void DataWaitsUntilAllKindsOfTriggerAreListed(PromiseCluster& c, bool has_two_po
   Expect(TriggerUidOf(c.Find(kClaim.Key("shared"))) == c.Uid(kStatefulSet.Key()));
 }
 
+void ASharedObjectKeepsItsTriggerUnderAnotherRule(PromiseCluster& c, bool is_split) {
+  const Manifest shared = kConfigMap.Named("shared");
+  c.Apply({{shared, kBinding}});
+  for (const std::string_view name : {"b", "a", "c"}) c.AddTrigger(name);
+  c.Apply({.objects = {shared}, .name = "new"});
+  is_split ? c.Apply({{kBinding}}) : c.RemovePolicy();
+  c.Rest();
+  Expect(PolicyOf(c.Find(shared.Key())) == "new");
+  Expect(TriggerUidOf(c.Find(shared.Key())) == c.Uid(Trigger{"b"}.Key()));
+}
+
+void ABindingGoesAlthoughAnotherKindOfTriggerIsThrottled(PromiseCluster& c) {
+  c.Apply({.objects = {kBinding}, .triggers = {"Deployment", "StatefulSet"}});
+  c.AddTrigger("a");
+  c.ThrottleLists("statefulsets", kMinute);
+  c.Restart();
+  c.Delete(Trigger{}.Key());
+  Expect(c.GoesAtOnce(kBinding.Key()));
+}
+
 void DataWaitsWhileTheWatchOfItsTriggersFails(PromiseCluster& c) {
   SharedData data(c);
   c.ThrottleLists("deployments", 2 * kMinute);
@@ -249,11 +269,13 @@ void RunShareExamples() {
   Try<ASharedObjectFollowsOneTriggerUntilThatOneLeaves>(Generating());
   Try<AReplacementKeepsTheData>(ClusterWide().Seeds(5));
   for (const bool flag : {false, true}) {
+    Try<ASharedObjectKeepsItsTriggerUnderAnotherRule>(ClusterWide().Seeds(3), flag);
     Try<DataStaysForATriggerWhoseWatchIsLate>(ClusterWide(), flag);
     Try<DataWaitsUntilAllKindsOfTriggerAreListed>(ClusterWide(), flag);
     Try<DataGoesWithItsLastTriggerDuringATakeover>(ClusterWide().Seeds(5), flag);
     Try<ABindingWaitsForABriefDelayOfItsTakeover>(ClusterWide(), flag);
   }
+  Try<ABindingGoesAlthoughAnotherKindOfTriggerIsThrottled>(ClusterWide());
   Try<DataWaitsWhileTheWatchOfItsTriggersFails>(ClusterWide());
   Try<DataPassesOnTwiceWhileItsWatchIsSilent>(ClusterWide());
   Try<DataWaitsForATriggerThatCannotTakeItOver>(ClusterWide());

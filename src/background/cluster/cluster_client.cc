@@ -196,7 +196,7 @@ kube::ApiAnswer ClusterClient::CallForPage(const ApiResource& resource, const Li
               .accept = options.metadata_only ? kube::kMetadataListOnly : "application/json",
               .silence = 60'000,
               .page_bytes = bytes},
-             arena);
+             arena, [left = options.retries]() mutable { return left-- > 0; });
     lock.lock();
     if (page.is_too_large && size.Shrink(limit)) continue;
     size.Learn(doc::Items(page.object, "items").size(), page.bytes);

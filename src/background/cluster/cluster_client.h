@@ -46,6 +46,8 @@ struct ListOptions {
   bool metadata_only = false;
   int page_size = 100;         // the largest page; see kube/page_size.h
   std::string_view name = {};  // only the object with this name
+  // How often a page is asked for again after a Retry-After.
+  int retries = kube::kMaxRetries;
 };
 
 class ClusterClient {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <utility>
+#include <vector>
 
 #include "background/triggers/run/object_advice.h"
 
@@ -233,7 +234,15 @@ bool Synchronizer::Release(const ObjectRef& ref, const GeneratedObject& object,
     note.released_by = std::make_shared<const Owner>(object.holder);
   });
   if (was_released) return false;
-  return std::ranges::any_of(wants_.WantersOf(ref, kConsideredWanters), [&](const Owner& other) {
+  std::vector<Owner> wanters = wants_.WantersOf(ref, kConsideredWanters);
+  // Other rules for the same trigger come first, so that splitting a policy changes no content.
+  for (const auto& [id, active] : parts_.rules) {
+    const Owner other{id, object.holder.trigger_uid};
+    if (const Wants::Entry* entry = wants_.Find(other);
+        entry != nullptr && entry->Find(ref) != nullptr)
+      wanters.insert(wanters.begin(), other);
+  }
+  return std::ranges::any_of(wanters, [&](const Owner& other) {
     return other != object.holder && HasScopeOf(other.rule, object.holder.rule) &&
            wants_.all().at(other).result.is_served &&
            !wants_.all().at(other).result.awaits_predecessor &&

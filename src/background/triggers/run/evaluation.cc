@@ -217,7 +217,7 @@ base::Result<Claim> Evaluation::ClaimOn(const ObjectRef& ref, const Value& live)
     if (missing.resource->name() != ref.resource->name() ||
         (in_.rule.is_cel() ? missing.name != ref.name : missing.ns != source_ns))
       continue;
-    // In a loop, the missing object may be the source of another clone.
+    // A `foreach` can have several sources, so look for this clone's own source by its UID.
     PC_ASSIGN(const std::string source,
               FindByUid(in_.client, *ref.resource, missing.ns, GenerateLabel(live, "source-uid")));
     if (source.empty()) return Claim::kNone;
@@ -273,7 +273,7 @@ base::Result<Predecessor> IsOfPredecessor(ClusterClient& client, const Catalog& 
   // Two triggers that have existed together have different names.
   if (!IsPossession(ref, live) || CreationOf(object).seconds < created ||
       GenerateLabel(live, "trigger-uid") == MetadataField(object, "uid") ||
-      (!note.is_original() && !CountsAsOriginal(*ref.resource, live)))
+      !note.IsOriginal(*ref.resource, live))
     return Predecessor::kNo;
   const std::string key = TriggerKeyOf(catalog, ref, live);
   const bool has_same_name = key == TriggerKeyOf(trigger);

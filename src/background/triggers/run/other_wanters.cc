@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -68,7 +69,9 @@ class Asker {
     if (open.empty()) return;
     if (const std::string why = WhyTriggersAreHidden(rule_, *served); !why.empty())
       NoteUnlisted(open, {base::ErrorCode::kNotFound, why});
-    for (const ResourcePtr& resource : served->Matching(rule_.resources)) {
+    const std::vector<ResourcePtr> resources = served->Matching(rule_.resources);
+    for (const ResourcePtr& resource : resources) AskTriggersOfHolders(resource, open);
+    for (const ResourcePtr& resource : resources) {
       std::map<TriggerScope, std::vector<Inquiry*>> scopes;
       for (Inquiry* inquiry : open) {
         for (const TriggerScope& scope : ScopesOf(rule_, *resource, inquiry->ref))
@@ -82,6 +85,17 @@ class Asker {
   }
 
  private:
+  // Another rule takes a shared object over for the trigger that it follows now, if it can, so that
+  // renaming a policy changes no content. The lists that follow find any error again.
+  void AskTriggersOfHolders(const ResourcePtr& resource, const std::vector<Inquiry*>& inquiries) {
+    for (Inquiry* one : inquiries) {
+      const ObjectRef& trigger = one->trigger;
+      if (one->holder.rule != rule_.id && trigger.resource != nullptr &&
+          trigger.resource->name() == resource->name())
+        std::ignore = AskScope({resource, trigger.ns, trigger.name}, {one});
+    }
+  }
+
   // Access does not wait for triggers that cannot be listed.
   void NoteUnlisted(const std::vector<Inquiry*>& inquiries, const base::Error& error) const {
     for (Inquiry* inquiry : inquiries) {
@@ -97,8 +111,12 @@ class Asker {
       return !std::ranges::all_of(inquiries, has_heir);
     };
     if (std::ranges::all_of(inquiries, has_heir)) return {};
-    if (scope.name.empty() || (scope.resource->namespaced && scope.ns.empty()))
-      return client_.List(*scope.resource, {.ns = scope.ns, .name = scope.name}, ask);
+    if (scope.name.empty() || (scope.resource->namespaced && scope.ns.empty())) {
+      ListOptions options{.ns = scope.ns, .name = scope.name};
+      // A revocation does not wait until the API server stops throttling this list.
+      if (std::ranges::all_of(inquiries, &Inquiry::is_access)) options.retries = 1;
+      return client_.List(*scope.resource, options, ask);
+    }
     if (!scope.is_valid()) return {};
     base::Arena arena;
     PC_ASSIGN(const Value trigger, client_.Get(scope.Path(), arena));

@@ -34,6 +34,8 @@ struct Inquiry {
   bool has_rule_changed = false;
   // When the holder's rule got its present `match`, if that is known.
   Moment rule_since = {};
+  // The holder's trigger. It has no resource if that trigger is gone or unknown.
+  ObjectRef trigger = {};
 
   std::optional<Keeper> keeper = {};
   // It is set if some trigger's answer is missing now, but may be known soon.

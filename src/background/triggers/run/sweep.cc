@@ -134,7 +134,7 @@ class SweepPass {
         settings.is_random)
       facts.type = ObjectType::kPassword;
     facts.is_source = one.suspect.is_source;
-    facts.is_copy = !note.is_original() && !CountsAsOriginal(*inquiry.ref.resource, inquiry.live);
+    facts.is_copy = !note.IsOriginal(*inquiry.ref.resource, inquiry.live);
     facts.has_manifest =
         HasManifestOfOthers(inquiry.live) || (note.hold && note.hold->kind == Hold::Kind::kApplied);
     facts.is_of_create_rule = settings.is_for_create_alone;
@@ -153,7 +153,9 @@ class SweepPass {
               triggers_.Read(inquiry.live, one.suspect.trigger_name, matched, arena_));
     one.facts.is_trigger_gone = one.inquiry.is_trigger_gone = trigger.object.is_null();
     one.facts.is_trigger_gone_with_crd = trigger.is_gone_with_crd;
-    if (rule == nullptr || trigger.object.is_null()) return std::optional<Verdict>();
+    if (trigger.object.is_null()) return std::optional<Verdict>();
+    one.inquiry.trigger = trigger.ref;
+    if (rule == nullptr) return std::optional<Verdict>();
 
     const Keeper holder{inquiry.holder, trigger.ref};
     const auto in_doubt = [&](Doubt doubt, const std::string& exception = {}) {

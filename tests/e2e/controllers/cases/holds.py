@@ -55,7 +55,7 @@ def test_a_takeover_holds_what_differs(site, ns):
         as_kyverno(site, "p", site.get(trigger), name, ns, **data)
     site.remove(account("gone", ns))
     names = sorted(left.keys() - {"p-same"})
-    plan = planned(site, COMPAT)
+    plan = planned(site)
     check("the plan shows the holds", plan == dict.fromkeys(names, "hold"), plan)
     replica = start(site)
     becomes("the leader lists them", lambda: sorted(held(site)), names)
