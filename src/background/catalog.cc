@@ -120,8 +120,10 @@ void ReadExpressions(const analysis::Rule& rule, TriggerRule& out) {
   // Each run of such a rule wants another object, so there is nothing to follow.
   if (std::ranges::any_of(out.addresses, &analysis::Address::has_time)) out.synchronizes = false;
   out.names_requester = analysis::GeneratesRequester(rule);
-  out.reads_operation = rule.has_unknown_reads || rule.reads.contains("request/operation") ||
-                        rule.ReadsWhole("request");
+  const auto request = rule.reads.find("request");
+  out.reads_operation =
+      rule.has_unknown_reads || rule.reads.contains("request/operation") ||
+      (request != rule.reads.end() && (request->second.is_whole || request->second.is_indexed));
   const Value spec = MapAt(rule.document, "spec");
   const auto has_selector = [&](std::string_view name) {
     return MapAt(MapAt(spec, "matchConstraints"), name).size() != 0;

@@ -161,8 +161,8 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
   sink.left = [&](const std::string& cause, const background::LeftObject& left) {
     if (!left.is_held) return;
     findings.Note("held", cause,
-                  "these objects are out of date under Kyverno. They stay so, and raise an alert; "
-                  "scan --plan --kyverno-compat shows how to update or delete each",
+                  "Portcullis will leave these objects unchanged, and raise an alert; "
+                  "scan --plan --kyverno-compat shows why, and how to settle each",
                   left.ref.Describe());
   };
   PlanChanges(survey.client, *survey.view, writers, /*journal=*/{}, sink);

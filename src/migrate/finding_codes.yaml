@@ -57,7 +57,7 @@ note:
   report-outdated: Objects whose report is older than the object or its policy
   crd-outdated: CRDs that would drop or refuse a field that Portcullis knows
   kept: Objects that stay when Kyverno is uninstalled
-  held: Kyverno has left these objects out of date, and Portcullis will not change them until you decide
+  held: These objects are out of date, or their requester is unknown. Portcullis will not change them until you decide
   edits-undone: Portcullis will undo edits of a rule's generated objects, although Kyverno keeps some such edits
   deletion-due: Objects that a cleanup policy or a TTL label will delete
   exception-ignored: Both engines ignore these exceptions because of their namespace. `migrate check` reports those outside `--exception-namespace`

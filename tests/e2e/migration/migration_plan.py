@@ -1066,14 +1066,15 @@ def test_generated_objects():
         put(policy, generated(name, "shop", k="me"))
     document = plan(1)
     check(
-        "a difference is listed as held",
-        found(document, "held") == {"ClusterPolicy level, rule r": ["ConfigMap shop/level"]},
-        document,
+        "a difference and an unknown requester are listed as held",
+        found(document, "held")
+        == {f"ClusterPolicy {name}, rule r": [f"ConfigMap shop/{name}"] for name in ("both", "level", "owner")},
+        found(document, "held"),
     )
     check(
         "and the rules whose later edits are undone",
         sorted(found(document, "edits-undone")) == ["ClusterPolicy both, rule r", "ClusterPolicy owner, rule r"],
-        document,
+        found(document, "edits-undone"),
     )
     check(
         "and what Kyverno redraws when it starts",
