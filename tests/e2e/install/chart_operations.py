@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""In a whole cluster, the chart pauses the controllers without a Lease, warns of too few nodes, and uninstalls on a full node. No Job of an
-earlier uninstall harms the next release, and the commands of its Jobs end on SIGTERM.
+"""In a whole cluster, the chart pauses the controllers without a Lease, warns of too few nodes, and uninstalls on a full node. An uninstall
+deletes no generated object. No Job of an earlier uninstall harms the next release, and the commands of its Jobs end on SIGTERM.
 """
 
 import json
@@ -40,6 +40,7 @@ SETTINGS = thing(
                     "kind": "ConfigMap",
                     "name": "settings",
                     "namespace": "team",
+                    "synchronize": True,
                     "data": {"data": {"a": "b"}},
                 },
             }
@@ -151,6 +152,10 @@ def pause_without_a_lease():
     sync(False)
     check("it runs after the pause", eventually(generated, 90), backlog())
     check("and the warning ends", eventually(lambda: "paused" not in backlog()), backlog())
+    before = generated()
+    application.uninstall()
+    cluster.require("the end of the replica", lambda: not cluster.replicas())
+    check("uninstalling leaves the generated object alone", generated() == before)
 
 
 installation.isolate()
