@@ -32,7 +32,8 @@ class NamePattern {
   // Returns the value that the trigger's `metadata.name` must have to give `name`. Returns "" if
   // the pattern does not tell.
   std::string_view TriggerNameIn(std::string_view name) const { return FieldIn(name, "name"); }
-  // Does the same for the trigger's namespace, which for a Namespace is its own name.
+  // Returns the namespace that the trigger must have to give `name`, or "". For a Namespace, that
+  // is its own name.
   std::string_view TriggerNamespaceIn(std::string_view name) const {
     return FieldIn(name, "namespace");
   }

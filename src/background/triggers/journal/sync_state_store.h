@@ -22,7 +22,7 @@ class SyncStateStore {
 
   // Starts writing the entries that have changed.
   void Flush();
-  // Does the same, and calls `done` once the entries about this trigger are stored. It does not
+  // Calls Flush, and then `done` once the entries about this trigger are stored. It does not
   // wait for room in a full Secret.
   void WhenSaved(const std::string& trigger_uid, std::function<void()> done);
   // Returns true if WhenSaved would wait, apart from changes that Flush has yet to find.

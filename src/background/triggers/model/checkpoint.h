@@ -53,8 +53,8 @@ struct RuleRecord {
   // The ApiResource::name of each resource in which the rule has objects.
   std::set<std::string> resources = {};
 
-  // A rule counts as unchanged while it has this digest and Portcullis has this version. They are
-  // noted once a leader has run the two for a grace period.
+  // A rule counts as unchanged while it has this digest and Portcullis has this version. A leader
+  // stores both once it has run that rule in that version for a grace period.
   std::int64_t steady_digest = 0;
   std::string steady_release = {};
 

@@ -90,7 +90,7 @@ class ObservedLookups final : private provider::KyvernoContext, private provider
   // `selector` is a LabelSelector or null.
   Lookup Observe(const ResourceName& resource, std::string_view ns, std::string_view name,
                  const doc::Value& selector, Lookup answer, base::Arena& arena) const;
-  // Does the same for any other source.
+  // Notes a read of any other source, and returns its answer without the hidden objects.
   Lookup ObserveOther(const std::string& question, Lookup answer, base::Arena& arena) const;
   // Returns the list without its hidden objects. `visit` gets each of the others.
   doc::Value VisibleItems(const doc::Value& list, base::Arena& arena,
