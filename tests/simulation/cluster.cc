@@ -208,6 +208,7 @@ bool Cluster::HasQueuedWork() const {
 
 void Cluster::StartReplicas() {
   if (evidence_.first_start == 0) evidence_.first_start = now();
+  evidence_.predicts_kyverno = settings_.kyverno_compat;
   NoteEnd(Kind::kOutage);
   for (int number = 0; number < kReplicas; ++number) {
     Replica& replica = replicas_[static_cast<std::size_t>(number)];

@@ -60,6 +60,7 @@ Run Finish(Cluster& cluster, Evidence evidence = {}) {
   cluster.StartReplicas();
   cluster.RunFor(kUntilLeading + 2 * kGracePeriod);
   evidence.first_start = cluster.evidence().first_start;
+  evidence.predicts_kyverno = cluster.evidence().predicts_kyverno;
   evidence.troubles = cluster.evidence().troubles;
   Run run{Judge(cluster.server(), evidence)};
   Describe(cluster, run);

@@ -3,8 +3,8 @@
 paused and are killed, and the webhook cannot always write the journal. Sources are replaced, a policy is renamed, backups are restored, and the
 served versions of a custom resource change.
 
-Afterwards the cluster must equal a model of an undisturbed run, and nothing that had to stay may have been replaced. An object that
-no rule wants may be left over, but only if it is listed as unclaimed.
+Afterwards the cluster must equal a model of an undisturbed run, and nothing that had to stay may have been replaced. A downstream whose
+trigger was deleted before any leader had stored that it saw both may be left over, but only if it is listed as unclaimed.
 """
 
 import argparse
@@ -153,13 +153,14 @@ class World:
             change()
 
     def restore(self):
-        """A downstream from a backup that is ten seconds old, whose trigger never comes."""
+        """A downstream from a backup, whose trigger never comes."""
         backup, name = self.stored()["data-steady-0"], f"restored-{self.next()}"
         labels = backup["metadata"]["labels"] | {common.LABEL + "trigger-uid": name}
-        taken = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() - 10))
-        fields = [entry | {"time": min(entry["time"], taken)} for entry in backup["metadata"]["managedFields"]]
-        metadata = {"name": name, "namespace": NS, "labels": labels, "managedFields": fields}
-        common.restore(self.site, thing("ConfigMap", name, NS) | {"metadata": metadata, "data": {"v": "restored"}})
+        common.restore(
+            self.site,
+            thing("ConfigMap", name, NS)
+            | {"metadata": backup["metadata"] | {"name": name, "labels": labels}, "data": {"v": "restored"}},
+        )
         self.restored.add(name)
 
     def change_status(self):

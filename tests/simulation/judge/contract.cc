@@ -158,8 +158,8 @@ Fate Contract::FateOf(const Value& object, const Moment& moment, std::uint64_t t
   if (AdoptionOf(object, time) == Adoption::kNo) return stays("it is a copy, restored or held");
   const Sort sort = SortOf(object);
   if (moment.RuleOf(object) == nullptr && rule->orphans) return stays("its policy orphans it");
-  if (!moment.HasPolicyOf(object) && (sort == Sort::kData || IsClone(object)))
-    return stays("it is a deleted policy's clone or data");
+  if (moment.RuleOf(object) == nullptr && (sort == Sort::kData || IsClone(object)))
+    return stays("it is a deleted rule's clone or data");
   if (sort != Sort::kAccess &&
       HasAnnotation(object, "kubectl.kubernetes.io/last-applied-configuration"))
     return stays("a manifest was applied over it");
@@ -215,6 +215,8 @@ std::string_view Contract::WhyItMayStay(const Value& object) const {
         (past_.HasTrouble(deletion.time, deletion.time + kFewSeconds, Trouble::Kind::kOutage) ||
          past_.HasTrouble(deletion.time, deletion.time + kFewSeconds, Trouble::Kind::kBadCalls)))
       return "its policy was deleted in a long outage";
+    if (past_.HasTrouble(deletion.time, deletion.time + kFewSeconds, Trouble::Kind::kCompaction))
+      return "its policy was deleted just as the API server lost its history";
   }
   const Wish* wish = HoldersWish(object, past_.last());
   if (is_access || wish == nullptr || wish->outcome.answers.empty()) return "";

@@ -58,6 +58,7 @@ struct Evidence {
   std::uint64_t first_start = 0;  // of a replica
   // From this time on, the cluster was at rest, and was only restarted.
   std::uint64_t rest = 0;
+  bool predicts_kyverno = false;
   std::vector<Trouble> troubles = {};
   std::vector<FalseReview> false_reviews = {};
   std::vector<UrgentWrite> urgent_writes = {};

@@ -28,7 +28,8 @@ class WriteJudge {
       return rule.synchronizes && IsNamedBy(write_.after, rule);
     };
     if (std::ranges::none_of(past_.rules(), synchronizes)) {
-      if (!write_.before.is_null()) Break("foreign-objects", "is written a second time");
+      if (!write_.before.is_null() && !MayRepeatRun())
+        Break("foreign-objects", "is written a second time");
       return;
     }
     CheckContent();
@@ -39,6 +40,14 @@ class WriteJudge {
   }
 
  private:
+  // A crash can make a rule run twice for one request. While Portcullis predicts Kyverno, each run
+  // of a GeneratingPolicy rewrites its objects.
+  bool MayRepeatRun() const {
+    return past_.evidence().predicts_kyverno &&
+           LabelsOf(write_.before).Find("generate.kyverno.io/rule-name") == nullptr &&
+           past_.HasTrouble(past_.CreationOf(write_.before).time, write_.time);
+  }
+
   void Break(const std::string& promise, std::string_view problem) {
     verdict_.Break(
         promise, Fill("%1 %2 (write %3)", {write_.Key(), problem, std::to_string(write_.version)}));

@@ -32,16 +32,15 @@ std::size_t HashOfSource(const std::string& rule, std::string_view uid) {
 }
 
 GeneratedObject SummaryOf(const Catalog& catalog, const ResourcePtr& resource,
-                          const doc::Value& object, GenerateRecords& records) {
+                          const doc::Value& object, const GenerateRecords& records) {
   GeneratedObject out{Owner::Of(object, catalog),  std::string(MetadataField(object, "uid")),
                       ContentHash(object),         CreationOf(object).seconds,
                       IsAccess(*resource, object), IsTerminating(object)};
   out.source = HashOfSource(out.holder.rule, GenerateLabel(object, "source-uid"));
-  if (out.holder.rule.empty()) return out;
-  records.NoteLook(out.uid, out.holder, CountsAsOriginal(*resource, object));
   // A copy must not block a trigger.
   if (const ObjectRef ref = ObjectRef::Of(resource, object);
-      IsPossession(ref, object) && records.NoteOf(out.uid).IsOriginal(*resource, object))
+      !out.holder.rule.empty() && IsPossession(ref, object) &&
+      (CountsAsOriginal(*resource, object) || records.NoteOf(out.uid).is_original()))
     out.possessor = TriggerKeyOf(catalog, ref, object);
   return out;
 }

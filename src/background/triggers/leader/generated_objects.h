@@ -47,7 +47,7 @@ class GeneratedObjects {
     std::function<void()> synced;
   };
 
-  // Copies and the possessions of triggers are noted in `records`, which must outlive this object.
+  // It notes the possessions of triggers in `records`, which must outlive it.
   GeneratedObjects(Environment& env, GenerateRecords& records, Callbacks callbacks);
 
   // Finds the resources that have generated objects, and watches them.

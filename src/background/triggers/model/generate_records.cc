@@ -20,11 +20,8 @@ constexpr std::string_view kOfferPurpose = "\noffer";
 constexpr std::string_view kServedPurpose = "\nowed";
 constexpr std::string_view kHoldsPurpose = "\nbehind";
 
-// The mark of an original or a copy has the UID of that object in its key, and names no rule. The
-// first prefix is for cluster-wide policies, and the second for namespaced ones.
-using MarkPrefixes = std::array<const char*, 2>;
-constexpr MarkPrefixes kProofPrefixes = {"cproven", "nproven"};
-constexpr MarkPrefixes kCopyPrefixes = {"ccopy", "ncopy"};
+// The key of a proof has the UID of an object instead of a trigger, and names no rule.
+constexpr std::array<const char*, 2> kProofPrefixes = {"cproven", "nproven"};
 
 constexpr std::string_view kMark = "{}";
 constexpr std::array<std::string_view, 4> kHoldKinds = {"compared", "times", "applied",
@@ -38,10 +35,6 @@ std::string KeyPrefixOf(const std::string& rule, std::string_view purpose) {
 
 std::pair<std::string, std::string> EntryKeyOf(const Owner& owner, std::string_view purpose) {
   return {owner.trigger_uid, KeyPrefixOf(owner.rule, purpose)};
-}
-
-const char* PrefixFor(const Owner& holder, const MarkPrefixes& prefixes) {
-  return prefixes[PolicyKey::OfRule(holder.rule).ns.empty() ? 0 : 1];
 }
 
 std::string JoinedKey(const std::pair<std::string, std::string>& key) {
@@ -166,14 +159,7 @@ void GenerateRecords::PutMark(const EntryKey& key) {
 void GenerateRecords::MarkServed(const Owner& owner) { PutMark(EntryKeyOf(owner, kServedPurpose)); }
 
 void GenerateRecords::Prove(const std::string& uid, const Owner& holder) {
-  PutMark({uid, PrefixFor(holder, kProofPrefixes)});
-}
-
-void GenerateRecords::NoteLook(const std::string& uid, const Owner& holder, bool looks_original) {
-  if (!looks_original) return EditNote(uid, [](ObjectNote& note) { note.was_copy = true; });
-  // The next leader needs a mark only if the object itself would mislead it.
-  if (const ObjectNote note = NoteOf(uid); note.was_copy && !note.is_confirmed)
-    PutMark({uid, PrefixFor(holder, kCopyPrefixes)});
+  PutMark({uid, kProofPrefixes[PolicyKey::OfRule(holder.rule).ns.empty() ? 0 : 1]});
 }
 
 bool GenerateRecords::Knows(const std::string& trigger_uid) const {
@@ -188,9 +174,8 @@ ObjectNote GenerateRecords::NoteOf(const std::string& uid) const {
   ObjectNote out = note == notes_.end() ? ObjectNote() : note->second;
   if (const auto entry = hold_entries_.find(uid); entry != hold_entries_.end())
     out.hold = holds_.at(entry->second).at(uid);
-  const auto has_mark = [&](const char* prefix) { return entries_.contains({uid, prefix}); };
-  out.is_proven = std::ranges::any_of(kProofPrefixes, has_mark);
-  out.was_copy = out.was_copy || std::ranges::any_of(kCopyPrefixes, has_mark);
+  out.is_proven = std::ranges::any_of(
+      kProofPrefixes, [&](const char* prefix) { return entries_.contains({uid, prefix}); });
   return out;
 }
 
@@ -207,7 +192,6 @@ void GenerateRecords::Confirm(const std::string& uid, const TriggerRule& rule,
                  .rule_digest = rule.digest,
                  .selection_digest = rule.selection_digest,
                  .answers = answers};
-  for (const char* prefix : kCopyPrefixes) Put({uid, prefix}, {});
 }
 
 void GenerateRecords::ForgetObject(const std::string& uid) {
@@ -295,11 +279,10 @@ void GenerateRecords::Tidy(const std::set<std::string>& rules,
   const std::set<std::string> before = std::exchange(unneeded_, {});
   for (const auto& [key, text] : entries_) {
     const auto rule = rule_of_prefix.find(key.second);
-    const bool is_about_object = std::ranges::count(kProofPrefixes, key.second) != 0 ||
-                                 std::ranges::count(kCopyPrefixes, key.second) != 0;
-    const bool is_needed = rule != rule_of_prefix.end()
-                               ? may_have_trigger({rule->second, key.first})
-                               : is_about_object && may_have_object(key.first);
+    const bool is_needed =
+        rule != rule_of_prefix.end()
+            ? may_have_trigger({rule->second, key.first})
+            : std::ranges::count(kProofPrefixes, key.second) != 0 && may_have_object(key.first);
     if (!is_needed) unneeded_.insert(JoinedKey(key));
   }
   for (const auto& [uid, key] : hold_entries_) {

@@ -2,7 +2,7 @@
 #define PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_GENERATE_RECORDS_H_
 
 // What the leader remembers about synchronized rules beyond what the cluster shows. Stored
-// requests, holds, and the marks of served triggers, originals and copies are *entries* of the
+// requests, holds, and the marks of served triggers and proven objects are *entries* of the
 // journal, and SyncStateStore writes them there. Everything else is only in memory, and its loss
 // makes deletions rarer or later. The event loop and its jobs share one instance, which is
 // thread-safe.
@@ -61,9 +61,6 @@ struct ObjectNote {
   // True if an earlier leader has seen that, and has stored it because the object looks like a
   // copy.
   bool is_proven = false;
-  // True if a leader has seen the object look like a copy. A backup tool may later give it the
-  // managedFields of the original.
-  bool was_copy = false;
   // True if the object needs no comparison, because Kyverno was about to update or delete it.
   bool is_approved = false;
   // The digests of the rule, and the answers to its lookups, when it last wanted the object.
@@ -74,10 +71,7 @@ struct ObjectNote {
   std::shared_ptr<const Owner> released_by = {};
   bool is_trigger_gone = false;
 
-  // Returns true if a controller has generated `object`, which this note is about.
-  bool IsOriginal(const ApiResource& resource, const doc::Value& object) const {
-    return is_confirmed || is_proven || (!was_copy && CountsAsOriginal(resource, object));
-  }
+  bool is_original() const { return is_confirmed || is_proven; }
   bool IsReleasedBy(const Owner& holder) const {
     return released_by != nullptr && *released_by == holder;
   }
@@ -114,9 +108,6 @@ class GenerateRecords {
   void Confirm(const std::string& uid, const TriggerRule& rule, const Answers& answers);
   // Stores that a rule has wanted the object, although its managedFields make it look like a copy.
   void Prove(const std::string& uid, const Owner& holder);
-  // Notes whether the object's managedFields make it look like an original now. An object that has
-  // once looked like a copy stays one until a rule wants it.
-  void NoteLook(const std::string& uid, const Owner& holder, bool looks_original);
   void CompareUntil(std::int64_t seconds);
 
   // Data or a custom resource that lies outside the namespace of its trigger. A later trigger of

@@ -149,18 +149,7 @@ TEST_F(Records, AProofLastsAsLongAsItsObject) {
   records_.Prove("object", shop_);
   for (const bool has_object : {true, false}) {
     for (int call = 0; call < 2; ++call) Tidy(false, false, has_object);
-    EXPECT_EQ(NextLeader().NoteOf("object").is_proven, has_object);
-  }
-}
-
-TEST_F(Records, ACopyIsMarkedOnlyOnceItLooksLikeAnOriginal) {
-  records_.NoteLook("object", shop_, /*looks_original=*/false);
-  EXPECT_TRUE(records_.NoteOf("object").was_copy);
-  EXPECT_FALSE(NextLeader().NoteOf("object").was_copy);
-  records_.NoteLook("object", shop_, /*looks_original=*/true);
-  for (const bool has_object : {true, false}) {
-    for (int call = 0; call < 2; ++call) Tidy(false, false, has_object);
-    EXPECT_EQ(NextLeader().NoteOf("object").was_copy, has_object);
+    EXPECT_EQ(NextLeader().NoteOf("object").is_original(), has_object);
   }
 }
 
