@@ -89,12 +89,10 @@ void ARuleLeavesCopiesAlone(PromiseCluster& c) {
 void ACopyOfANewObjectStays(PromiseCluster& c, bool is_access) {
   const Manifest object = is_access ? kBinding : kClaim;
   c.Apply({{object}});
-  c.AddTrigger("first");  // starts the watch of this kind
   c.Create(Trigger{}.Json());
   Expect(c.RunUntil([&] { return c.Has(object.Key()); }));
   CopyAs(c, object.Key(), "copy", /*keeps_managed_fields=*/true);
-  c.RunFor(kStep);
-  c.Restart();
+  c.Interrupt(Interruption::kCrash);
   c.RemoveTrigger("a");
   c.Rest();
   Expect(!c.Has(object.Key()));

@@ -3,8 +3,8 @@
 paused and are killed, and the webhook cannot always write the journal. Sources are replaced, a policy is renamed, backups are restored, and the
 served versions of a custom resource change.
 
-Afterwards the cluster must equal a model of an undisturbed run, and nothing that had to stay may have been replaced. A downstream whose
-trigger was deleted before any leader had stored that it saw both may be left over, but only if it is listed as unclaimed.
+Afterwards the cluster must equal a model of an undisturbed run, and nothing that had to stay may have been replaced. An object that
+no rule wants may be left over, but only if it is listed as unclaimed.
 """
 
 import argparse

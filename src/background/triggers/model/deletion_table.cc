@@ -9,7 +9,7 @@ namespace {
 // Returns why the object stays whatever has made it unwanted, or "" if the table decides.
 std::string_view WhyExempt(const UnwantedObject& object) {
   if (object.is_copy)
-    return "it looks like a copy or a restored object: its managedFields do not show that "
+    return "it looks like a copy or a restored object: its metadata does not show that "
            "Portcullis or Kyverno has created it";
   if (object.is_source) return "its rule now clones it";
   if (object.rule == RuleChange::kOrphaned)

@@ -12,6 +12,7 @@
 #include "json/json.h"
 #include "schema/names.h"
 #include "schema/schema.h"
+#include "webhooks/route.h"
 
 namespace portcullis::background {
 namespace {
@@ -19,10 +20,18 @@ namespace {
 using doc::Value;
 
 constexpr std::string_view kGeneratePrefix = "generate.kyverno.io/";
+constexpr std::string_view kNameDigestLabel = "generate.kyverno.io/name-digest";
+
+std::string NameDigestOf(const Value& object) {
+  return webhooks::ShortDigest(std::string(MetadataField(object, "namespace"))
+                                   .append("/")
+                                   .append(MetadataField(object, "name")),
+                               12);
+}
 
 // Returns true for the labels and annotations that Kubernetes' controllers write, and would write
 // again if they were removed. It leaves out pod-security.kubernetes.io and ingress annotations,
-// which users set.
+// which users set. Our digest of the name counts too, so that it never causes a write.
 bool IsControllerKey(std::string_view key) {
   constexpr std::string_view kPrefixes[] = {
       "kubernetes.io/metadata.name", "kubernetes.io/service-account.",
@@ -30,8 +39,9 @@ bool IsControllerKey(std::string_view key) {
       "deprecated.daemonset.",       "batch.kubernetes.io/",
       "pv.kubernetes.io/",           "volume.kubernetes.io/",
       "volume.beta.kubernetes.io/",  "generate.kyverno.io/clone-source"};
-  return std::ranges::any_of(kPrefixes,
-                             [key](std::string_view prefix) { return key.starts_with(prefix); });
+  return key == kNameDigestLabel || std::ranges::any_of(kPrefixes, [key](std::string_view prefix) {
+           return key.starts_with(prefix);
+         });
 }
 
 // Returns true for the generate.kyverno.io labels that link an object to its rule, trigger and
@@ -171,7 +181,19 @@ bool MayBeOriginal(const Value& object) {
   return IsOriginalIfAdmissionTook(kRequestTimeoutOfApiServer, object);
 }
 
+bool HasNameDigest(const Value& object) {
+  return !LabelsOf(object).StringAt(kNameDigestLabel).empty();
+}
+
+Value WithNameDigest(const Value& object, base::Arena& arena) {
+  const Value digest = doc::MakeString(arena, NameDigestOf(object));
+  return WithMetadata(object, "labels",
+                      doc::WithEntry(arena, LabelsOf(object), kNameDigestLabel, digest), arena);
+}
+
 bool CountsAsOriginal(const ApiResource& resource, const Value& object) {
+  if (HasNameDigest(object) && LabelsOf(object).StringAt(kNameDigestLabel) != NameDigestOf(object))
+    return false;
   // A mutate-existing rule can give a copy a new entry of ours, but not one with the rule's labels.
   const auto is_of_generation = [](const Value& entry) {
     return IsControllersManager(entry.StringAt("manager")) && OwnsLinkLabel(entry);

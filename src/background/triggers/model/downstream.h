@@ -56,9 +56,13 @@ bool IsOriginal(const doc::Value& object);
 // Like IsOriginal, but allows for the slowest admission that the API server permits, a minute. So
 // it is also true for a copy with the managedFields of an original that is less than a minute old.
 bool MayBeOriginal(const doc::Value& object);
-// Returns whether the object counts as an original in a decision about its deletion. In doubt an
-// RBAC object does, because access must end. Any other object may have a user's data, so it is kept
-// and listed.
+// The controllers label each object that they write with a digest of its namespace and name. That
+// gives a copy away even if it is as new as its original.
+bool HasNameDigest(const doc::Value& object);
+doc::Value WithNameDigest(const doc::Value& object, base::Arena& arena);
+// Returns whether the object counts as an original in a decision about its deletion. If its times
+// leave a doubt, an RBAC object does, because access must end. Any other object may have a user's
+// data, so it is kept and listed.
 bool CountsAsOriginal(const ApiResource& resource, const doc::Value& object);
 
 // Returns `object` with the labels that link it to a GeneratingPolicy, a trigger and a source.

@@ -54,6 +54,10 @@ Value WithEarlierFieldsAsApplied(const Value& live, base::Arena& arena) {
 
 }  // namespace
 
+Value WithDigestUnlessPlanned(const Writer& writer, const Value& object, base::Arena& arena) {
+  return writer.plan ? object : WithNameDigest(object, arena);
+}
+
 base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& ref, Value live,
                                        const Value& wanted, const SyncOptions& options,
                                        base::Arena& arena) {
@@ -83,7 +87,11 @@ base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& re
     return Synchronized{false, live};
   if (is_covered || options.is_resync || options.only_compares) {
     const auto dry_run = [&](const Value& candidate) {
-      return writer.Update(ref, live, candidate, {.applies = applies, .is_dry_run = true}, arena);
+      // A server-side apply without the digest would remove it.
+      const Value sent = applies && HasNameDigest(live)
+                             ? WithDigestUnlessPlanned(writer, candidate, arena)
+                             : candidate;
+      return writer.Update(ref, live, sent, {.applies = applies, .is_dry_run = true}, arena);
     };
     base::Result<Value> tried = dry_run(object);
     if (is_invalid(tried) && is_covered) return Synchronized{false, live};
@@ -101,11 +109,13 @@ base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& re
   if (writer.BacksOff(write, live))
     return Transient("another writer keeps changing " + ref.Describe());
   base::Result<Value> stored =
-      writer.Update(ref, live, object, {.applies = applies, .reason = options.reason}, arena);
+      writer.Update(ref, live, WithDigestUnlessPlanned(writer, object, arena),
+                    {.applies = applies, .reason = options.reason}, arena);
   // If the update was invalid, try again with the object's other fields kept. A controller may have
   // filled in an immutable one, such as the volume of a claim.
   if (is_invalid(stored) && !applies)
-    stored = writer.Update(ref, live, merged, {.reason = options.reason}, arena);
+    stored = writer.Update(ref, live, WithDigestUnlessPlanned(writer, merged, arena),
+                           {.reason = options.reason}, arena);
   if (!stored.ok()) return WithRemedy(stored.error(), ChangesRole(ref, live, wanted));
   writer.Wrote(write, *stored);
   return Synchronized{differs(*stored), *stored};
@@ -117,7 +127,8 @@ base::Result<Value> Relabel(const Writer& writer, const ObjectRef& ref, const Va
   if (const Value keys = AnnotationOf(wanted, kRandomKeysAnnotation); !keys.is_null())
     object = WithAnnotation(object, kRandomKeysAnnotation, keys, arena);
   if (doc::DataEqual(ContentOf(object, arena), ContentOf(live, arena))) return live;
-  return writer.Update(ref, live, object, {.reason = "this rule and trigger generate it"}, arena);
+  return writer.Update(ref, live, WithDigestUnlessPlanned(writer, object, arena),
+                       {.reason = "this rule and trigger generate it"}, arena);
 }
 
 base::Result<void> DeleteDownstream(const Writer& writer, const ObjectRef& ref, const Value& live,

@@ -12,6 +12,10 @@
 
 namespace portcullis::background {
 
+// Returns `object` with the digest of its name, which a plan does not show.
+doc::Value WithDigestUnlessPlanned(const Writer& writer, const doc::Value& object,
+                                   base::Arena& arena);
+
 struct SyncOptions {
   // Write with server-side apply instead of a plain update.
   bool applies = false;

@@ -273,7 +273,7 @@ base::Result<Predecessor> IsOfPredecessor(ClusterClient& client, const Catalog& 
   // Two triggers that have existed together have different names.
   if (!IsPossession(ref, live) || CreationOf(object).seconds < created ||
       GenerateLabel(live, "trigger-uid") == MetadataField(object, "uid") ||
-      !note.IsOriginal(*ref.resource, live))
+      (!note.is_original() && !CountsAsOriginal(*ref.resource, live)))
     return Predecessor::kNo;
   const std::string key = TriggerKeyOf(catalog, ref, live);
   const bool has_same_name = key == TriggerKeyOf(trigger);

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "background/triggers/journal/stored_request.h"
+#include "background/triggers/run/downstream_calls.h"
 #include "base/shorten.h"
 #include "engine/review.h"
 #include "go/url.h"
@@ -36,7 +37,9 @@ base::Result<std::vector<match::AdmissionRequest>> RuleRun::Requests(base::Arena
 
 base::Result<Value> RuleRun::Create(const ObjectRef& ref, const Value& content, bool applies,
                                     base::Arena& arena) const {
-  base::Result<Value> created = writer.Create(ref, content, {.applies = applies}, arena);
+  const Value sent =
+      task.rule->synchronizes ? WithDigestUnlessPlanned(writer, content, arena) : content;
+  base::Result<Value> created = writer.Create(ref, sent, {.applies = applies}, arena);
   if (created.ok()) out.written.push_back(Subject::Of(*created));
   if (created.ok() || IsTransient(created.error()) || ref.ns.empty()) return created;
   // A namespace that is missing counts as gone only if it contained the trigger. Any other may be

@@ -134,7 +134,7 @@ class SweepPass {
         settings.is_random)
       facts.type = ObjectType::kPassword;
     facts.is_source = one.suspect.is_source;
-    facts.is_copy = !note.IsOriginal(*inquiry.ref.resource, inquiry.live);
+    facts.is_copy = !note.is_original() && !CountsAsOriginal(*inquiry.ref.resource, inquiry.live);
     facts.has_manifest =
         HasManifestOfOthers(inquiry.live) || (note.hold && note.hold->kind == Hold::Kind::kApplied);
     facts.is_of_create_rule = settings.is_for_create_alone;
