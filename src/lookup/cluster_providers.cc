@@ -47,9 +47,11 @@ const CachedKind* ClusterProviders::ParamKind(std::string_view api_version, std:
       return nullptr;  // the parameters from files are used instead
     // A namespaced policy needs --look-up to allow the kind, even if it is already cached for a
     // cluster-wide policy.
+    const bool needs_look_up =
+        !session_.tenant().empty() ||
+        (IsSecrets(known->group, known->resource) && !session_.access().secret_parameters);
     const world::ApiName read{{known->group, known->version, known->resource, {}}, ns, {}};
-    return session_.tenant().empty() || CheckAllowed(read, session_.allowed()).ok() ? known.get()
-                                                                                    : nullptr;
+    return !needs_look_up || CheckAllowed(read, session_.allowed()).ok() ? known.get() : nullptr;
   }
   return nullptr;
 }
@@ -74,9 +76,11 @@ Lookup ClusterProviders::Find(std::string_view api_version, std::string_view kin
     return Lookup::Failed(std::string(kind) + " objects cannot be read: " + why);
   };
   const CachedKind* known = ParamKind(api_version, kind, ns);
-  if (known == nullptr)
-    return AreInFiles(api_version, kind) ? files_.params->Find(api_version, kind, ns, name)
-                                         : failed(kNotAllowed);
+  if (known == nullptr) {
+    if (AreInFiles(api_version, kind)) return files_.params->Find(api_version, kind, ns, name);
+    const bool is_secret = api_version == "v1" && kind == "Secret";
+    return failed(is_secret && session_.tenant().empty() ? kNoSecretParameters : kNotAllowed);
+  }
   const base::Result<std::string> target = ResourceTarget(
       {{known->group, known->version, known->resource, {}}, ns, name}, session_.tenant());
   if (!target.ok()) return failed(target.error().message);

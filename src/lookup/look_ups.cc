@@ -80,6 +80,10 @@ bool IsAlwaysAllowed(std::string_view group, std::string_view resource) {
   return (group.empty() && resource == "namespaces") || group == "rbac.authorization.k8s.io";
 }
 
+bool IsSecrets(std::string_view group, std::string_view resource) {
+  return group.empty() && resource == "secrets";
+}
+
 std::string ProblemOf(const AllowedLookUp& item, const schema::TypeTable& types) {
   if (types.PreferredResource(item.group, item.resource) != nullptr) return {};
   const auto finding = Check(item, types);
@@ -120,7 +124,8 @@ base::Result<std::vector<AllowedLookUp>> ParseLookUps(const std::vector<std::str
 
 WantedObjects ChooseObjects(const world::PolicyReads& reads, const engine::Snapshot& loaded,
                             const world::DocumentKyvernoContext& files,
-                            const std::vector<AllowedLookUp>& allowed, bool cached) {
+                            const std::vector<AllowedLookUp>& allowed, bool cached,
+                            bool secret_parameters) {
   const schema::TypeTable& types = *loaded.types;
   WantedObjects out;
   for (const auto& [name, readers] : reads.params()) {
@@ -132,7 +137,13 @@ WantedObjects ChooseObjects(const world::PolicyReads& reads, const engine::Snaps
                !item.is_from_role;
       });
       if (is_allowed || reads.IsParamOfCluster(name)) {
+        // Refused Secrets are watched all the same, because reports may read them.
         out.params.push_back({ResourceOf(*kind, {}), readers});
+        if (IsSecrets(kind->group, kind->plural) && !secret_parameters &&
+            AccessTo({kind->group, kind->version, kind->plural, {}}, std::nullopt,
+                     /*is_tenant=*/false, allowed, files)
+                .is_refused)
+          AddUnreadable(kind_name, kNoSecretParameters, readers, out.refused);
       } else if (!loaded.providers.params->Namespaced(api_version, kind_name)) {
         AddUnreadable(kind_name, kNotAllowed, readers, out.refused);
       }

@@ -2,8 +2,11 @@
 #define PORTCULLIS_LOOKUP_LOOK_UPS_H_
 
 // What policies may read in a cluster, and what the server watches for them. Parameters of
-// cluster-wide policies are always allowed, since their authors administer the cluster; everything
-// else needs `--look-up configmaps,apps/deployments,secrets@shop`.
+// cluster-wide policies are allowed, since their authors administer the cluster; everything else
+// needs `--look-up configmaps,apps/deployments,secrets@shop`.
+//
+// Parameters that are Secrets need --secret-parameters or --look-up. RBAC alone must not decide,
+// because the webhook may share the controllers' account, and its clients see what policies read.
 //
 // Pure functions.
 
@@ -34,11 +37,15 @@ struct ClusterResource {
 };
 
 inline constexpr const char* kNotAllowed = "--look-up does not allow it";
+inline constexpr const char* kNoSecretParameters =
+    "parameters that are Secrets need --secret-parameters, or secrets in the chart value "
+    "parameters";
 
 // "configmaps", "apps/deployments".
 std::string LookUpName(std::string_view group, std::string_view resource);
 // Namespaces and RBAC objects, which are watched for all policies.
 bool IsAlwaysAllowed(std::string_view group, std::string_view resource);
+bool IsSecrets(std::string_view group, std::string_view resource);
 
 // As AllowedLookUp::resource, leaves the decision to RBAC. No flag can spell it.
 inline constexpr std::string_view kEveryResource = "*/*";
@@ -78,10 +85,11 @@ struct WantedObjects {
 
 // `loaded` has the kinds that the cluster defines. Nothing is refused that its files have, of which
 // `files` are the look-ups. Unless `cached`, only parameters and GlobalContextEntries are kept in
-// memory.
+// memory. `secret_parameters` is the flag of that name.
 WantedObjects ChooseObjects(const world::PolicyReads& reads, const engine::Snapshot& loaded,
                             const world::DocumentKyvernoContext& files,
-                            const std::vector<AllowedLookUp>& allowed, bool cached);
+                            const std::vector<AllowedLookUp>& allowed, bool cached,
+                            bool secret_parameters);
 
 // The same without a cluster: what policies read that is not among the files.
 std::vector<Unreadable> MissingObjects(const world::PolicyReads& reads,

@@ -40,7 +40,7 @@ std::vector<AllowedLookUp> LookUpsOfRoles(const CachedKind& cluster_roles) {
   std::vector<AllowedLookUp> out;
   for (const auto& [group, resource] : named) {
     if (group == "*" || resource.find_first_of("*/") != std::string_view::npos ||
-        (group.empty() && resource == "secrets"))
+        IsSecrets(group, resource))
       continue;
     out.push_back({std::string(group), std::string(resource), {}, /*is_from_role=*/true});
   }

@@ -37,6 +37,7 @@ struct ClusterAccess {
   std::function<void(std::shared_ptr<Fetch>)> submit;  // Fetcher::Submit
   std::vector<AllowedLookUp> allowed;
   bool cached = false;                        // --cached-look-ups
+  bool secret_parameters = false;             // --secret-parameters
   bool has_api_server = true;                 // if false, `submit` accepts only tasks
   std::shared_ptr<registry::Service> remote;  // registries and services; may be null
   AccessReviews reviews;

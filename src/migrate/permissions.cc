@@ -234,9 +234,14 @@ LookUps ChooseLookUps(const Survey& survey, Findings& findings) {
     // The API server reads the parameters of native policies itself.
     const bool is_native = std::ranges::all_of(
         readers, [](const std::string& reader) { return Contains(reader, "AdmissionPolicy "); });
-    if (is_native || resource == nullptr || !KyvernoReads(survey.grants, *resource)) continue;
-    (reads.IsParamOfCluster(kind) ? out.parameters : out.granted)
-        .insert(lookup::LookUpName(resource->group, resource->plural));
+    if (is_native || resource == nullptr) continue;
+    if (KyvernoReads(survey.grants, *resource)) {
+      (reads.IsParamOfCluster(kind) ? out.parameters : out.granted)
+          .insert(lookup::LookUpName(resource->group, resource->plural));
+    } else if (reads.IsParamOfCluster(kind)) {
+      // Kyverno may read them in some namespaces, as it may the Secrets of its own.
+      AddLookUp(survey.grants, *resource, out);
+    }
   }
   // Kyverno tries the pull secrets of a Pod if it may read them.
   if (const auto secrets = served->Find("", {}, "secrets");

@@ -40,6 +40,7 @@ std::unique_ptr<background::ClusterClient> NewBackgroundClient(kube::ApiServer s
   lookup::ClusterAccess& access = client->access();
   access.allowed = state.cluster->allowed;
   access.cached = state.cluster->cached;
+  access.secret_parameters = true;  // No client of the webhook sees what the controllers read.
   access.polled = state.cluster->polled;
   access.remote = state.cluster->remote;
   return client;

@@ -71,7 +71,8 @@ void ClusterLink::StartControllers(const ServerOptions& options, ServerState& st
                        world::ExceptionSettings::OfServer(options.exception_namespaces,
                                                           options.self_service_exceptions),
                        options.registry,
-                       options.ignore_failures};
+                       options.ignore_failures,
+                       options.secret_parameters};
   manager_->election().Share(kConfigCopyAnnotation, [this](std::string_view copy) {
     const std::string& own = watch_.config_copy();
     return own.empty() || !manager_->election().leads() ? std::string(copy) : own;

@@ -127,7 +127,8 @@ controllers::Installed InstalledOf(const PermissionSettings& settings,
           settings.tuning.controllers_account,
           settings.tuning.cleanup_account,
           settings.kyverno_compat,
-          settings.tuning.authenticates_reviews};
+          settings.tuning.authenticates_reviews,
+          settings.secret_parameters};
 }
 
 void CheckPermissions(const doc::Value& policy, const PermissionSettings& settings,

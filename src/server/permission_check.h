@@ -23,7 +23,8 @@ struct PermissionSettings {
   bool kyverno_compat = false;
   world::ExceptionSettings exceptions = {};
   registry::Options registry = {};
-  bool ignores_failures = false;  // --ignore-failures
+  bool ignores_failures = false;   // --ignore-failures
+  bool secret_parameters = false;  // --secret-parameters
 };
 
 // Describes the installation for the checks of requirements. The result points into `generation`.

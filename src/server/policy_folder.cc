@@ -358,7 +358,7 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
   loaded.files = &builder.context();
   if (cluster_ != nullptr) {
     wanted_ = lookup::ChooseObjects(builder.reads(), *loaded.snapshot, *loaded.files, *allowed_,
-                                    options_.cached_look_ups);
+                                    options_.cached_look_ups, options_.secret_parameters);
   } else {
     loaded.unreadable = lookup::MissingObjects(builder.reads(), builder.context());
   }

@@ -102,6 +102,7 @@ struct FolderOptions {
   // Where the webhooks are, if their configurations are asked for (own_webhooks.h).
   std::optional<webhooks::WebhookTarget> target = {};
   bool cached_look_ups = false;
+  bool secret_parameters = false;
   webhooks::RequestFilter filter = {};
   controllers::Selection controllers = {};
   bool kyverno_compat = false;

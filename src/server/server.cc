@@ -280,6 +280,7 @@ base::Result<void> Server::Run() {
     state_.cluster->remote = remote_;
     state_.cluster->allowed = look_ups;
     state_.cluster->cached = options_.cached_look_ups;
+    state_.cluster->secret_parameters = options_.secret_parameters;
 
     cluster_ = std::make_unique<ClusterLink>(
         &loop_, std::move(*api_server), options_, state_, [this] { OnChange(); }, on_fetched);
@@ -313,6 +314,7 @@ base::Result<void> Server::Run() {
                                              .look_ups = std::move(look_ups),
                                              .target = options_.service,
                                              .cached_look_ups = options_.cached_look_ups,
+                                             .secret_parameters = options_.secret_parameters,
                                              .filter = options_.filter,
                                              .controllers = options_.controllers,
                                              .kyverno_compat = options_.kyverno_compat,

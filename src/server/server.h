@@ -28,9 +28,10 @@ struct ServerOptions {
   bool in_cluster = false;
   std::vector<std::string> look_ups;  // what policies may look up there (look_ups.h)
   registry::Options registry;
-  bool cached_look_ups = false;   // from watches instead of from the API server
-  bool kyverno_compat = false;    // follow Kyverno's ConfigMap
-  bool stops_predicting = false;  // --predict-kyverno=false
+  bool cached_look_ups = false;    // from watches instead of from the API server
+  bool secret_parameters = false;  // --secret-parameters
+  bool kyverno_compat = false;     // follow Kyverno's ConfigMap
+  bool stops_predicting = false;   // --predict-kyverno=false
   std::string kyverno_config_namespace = "kyverno";
   std::string kyverno_config_name = "kyverno";
   std::string kyverno_namespace = "kyverno";  // its Leases pause the controllers

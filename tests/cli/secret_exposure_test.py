@@ -23,6 +23,8 @@ REFUSED = [
     {"extraArgs": ["--look-up=pods,secrets@shop"]},
     {"extraArgs": ["--look-up=$(RESOURCES)"]},
     {"arguments": ["--look-up", "pods", "secrets"]},
+    {"arguments": ["--secret-parameters"]},
+    {"extraArgs": ["--secret-parameters=true"]},
     SECRETS | {"observe": True},
     SECRETS | {"acceptSecretExposure": False},
     only_from(CONTROL_PLANE, enabled=False),
@@ -64,6 +66,30 @@ class SecretExposure(Scenario):
                 self.write("values.yaml", values)
                 self.assertEqual(self.render().stderr, "")
                 self.cli("create chart-values p.yaml -f values.yaml", 0, absent=ADVICE)
+
+    def test_only_parameters_let_the_webhook_read_secrets_as_parameters(self):
+        controllers = {"controllers": {"generate": {"enabled": True, "rules": [READ | {"verbs": ["*"]}]}}}
+        accepted = {"acceptSecretExposure": True}
+        for values, count in (
+            (controllers, 0),
+            (accepted | {"parameters": ["configmaps", "example.com/secrets"]}, 0),
+            (accepted | {"parameters": ["secrets", "*"]}, 1),
+            (accepted | {"parameters": ["secrets"], "arguments": ["--secret-parameters"]}, 1),
+        ):
+            with self.subTest(values):
+                self.write("values.yaml", values)
+                rendered = self.render()
+                self.assertEqual((rendered.stderr, rendered.stdout.count("--secret-parameters")), ("", count))
+
+    def test_the_values_for_secret_parameters_need_a_decision(self):
+        cel = {
+            "paramKind": {"apiVersion": "v1", "kind": "Secret"},
+            "paramRef": {"name": "login", "namespace": "shop", "parameterNotFoundAction": "Deny"},
+            "expressions": [{"expression": "params.type == 'Opaque'"}],
+        }
+        self.write("p.yaml", classic("p", validate={"cel": cel}))
+        self.cli("create chart-values p.yaml -o values.yaml", 0, ADVICE)
+        self.assertIn("parameters lets the webhook look up Secrets", self.render().stderr)
 
     def test_only_a_lookup_of_the_webhook_needs_a_decision(self):
         context = [{"name": "login", "apiCall": {"urlPath": "/api/v1/namespaces/shop/secrets/login"}}]

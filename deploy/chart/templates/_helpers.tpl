@@ -198,6 +198,9 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- if .Values.cachedLookUps }}
 - --cached-look-ups
 {{- end }}
+{{- if and (include "portcullis.secretParameters" .) (not (include "portcullis.hasArgument" (list . "secret-parameters"))) }}
+- --secret-parameters
+{{- end }}
 {{- if .Values.native }}
 - --native=evaluate
 {{- end }}

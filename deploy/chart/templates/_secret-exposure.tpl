@@ -29,6 +29,13 @@
 {{- if $limits }}true{{ end }}
 {{- end }}
 
+{{- /* Not empty if `parameters` has Secrets. Only then does the webhook get --secret-parameters, whatever RBAC allows its account. */}}
+{{- define "portcullis.secretParameters" -}}
+{{- range .Values.parameters }}
+{{- if regexMatch `^(\*?/)?(secrets|\*)$` . }}true{{ end }}
+{{- end }}
+{{- end }}
+
 {{- /* Names a setting that lets the webhook look up Secrets, if there is one. Kubernetes expands $(NAME) in an argument, so that may name any resource. */}}
 {{- define "portcullis.secretLookUps" -}}
 {{- $setting := "" }}
@@ -36,10 +43,11 @@
 {{- if regexMatch $secrets (include "portcullis.argumentValues" (list . "look-up") | nospace) }}
 {{- $setting = "the argument --look-up" }}
 {{- end }}
-{{- range .Values.parameters }}
-{{- if regexMatch `^(\*?/)?(secrets|\*)$` . }}
-{{- $setting = "parameters" }}
+{{- if include "portcullis.hasArgument" (list . "secret-parameters") }}
+{{- $setting = "the argument --secret-parameters" }}
 {{- end }}
+{{- if include "portcullis.secretParameters" . }}
+{{- $setting = "parameters" }}
 {{- end }}
 {{- if regexMatch $secrets (join "," (.Values.lookUp | default list) | nospace) }}
 {{- $setting = "lookUp" }}

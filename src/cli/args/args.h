@@ -40,6 +40,7 @@ struct ServeArgs {
   bool in_cluster = false;
   std::vector<std::string> look_ups;
   bool cached_look_ups = false;
+  bool secret_parameters = false;
   registry::Options registry;
   std::string kyverno_namespace;
   std::string predicts_kyverno;  // "true" or "false"; empty: as --kyverno-compat

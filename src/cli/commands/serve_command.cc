@@ -116,6 +116,7 @@ int RunServe(const Args& args) {
   }
   for (const auto& [flag, is_given] : {std::pair{"--look-up", !given.look_ups.empty()},
                                        std::pair{"--cached-look-ups", given.cached_look_ups},
+                                       std::pair{"--secret-parameters", given.secret_parameters},
                                        std::pair{"--kyverno-compat", args.kyverno_compat}}) {
     if (!is_given || !args.kubeconfig.empty() || given.in_cluster) continue;
     std::fprintf(stderr, "error: %s requires --kubeconfig or --in-cluster\n", flag);
@@ -167,6 +168,7 @@ int RunServe(const Args& args) {
   if (options.service && options.registry.secret_namespace.empty())
     options.registry.secret_namespace = options.service->service_namespace;
   options.cached_look_ups = given.cached_look_ups;
+  options.secret_parameters = given.secret_parameters;
   options.kyverno_compat = args.kyverno_compat;
   options.stops_predicting = given.predicts_kyverno == "false";
   if (!ReadKyvernoConfig(args.kyverno_config, options)) return kExitInput;

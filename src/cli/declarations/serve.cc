@@ -19,6 +19,9 @@ void AddServeSources(Command& command, Args& args) {
             "configmaps,apps/deployments,secrets@NAMESPACE (default: none)");
   flags.Add("--cached-look-ups", &serve.cached_look_ups,
             "answer lookups from watches: no API call, but they may miss recent writes");
+  flags.Add("--secret-parameters", &serve.secret_parameters,
+            "let cluster-wide policies use Secrets as parameters; any client of the webhook can "
+            "then see them");
   flags.Add("--native skip|evaluate", &serve.native,
             "whether to evaluate the cluster's ValidatingAdmissionPolicies and "
             "MutatingAdmissionPolicies, which the API server enforces itself");

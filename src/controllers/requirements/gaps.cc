@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "controllers/requirements/chart_grants.h"
+#include "lookup/look_ups.h"
 #include "net/destinations.h"
 #include "signature/kms_address.h"
 
@@ -114,6 +115,11 @@ class GapFinder {
           return "the policy cannot read " + one.entry.substr(0, one.entry.find('@')) + ": " + why;
         break;
       case kParameters:
+        // A namespaced policy has a requirement kLookUp for its parameters.
+        if (one.entry == "secrets" && !is_namespaced && !installed_.secret_parameters &&
+            !installed_.why_unreadable(one, is_namespaced).empty())
+          return std::string("the policy cannot read its parameters: ") +
+                 lookup::kNoSecretParameters;
         if (DeniedVerbs(one.permission, {}).empty()) break;
         return "the policy cannot read its parameters: RBAC does not allow watching " + one.entry;
       case kTriggerRead:

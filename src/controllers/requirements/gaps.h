@@ -31,6 +31,7 @@ struct Installed {
   std::string cleanup_account;
   bool kyverno_compat = false;
   bool authenticates_reviews = false;
+  bool secret_parameters = false;  // --secret-parameters
 };
 
 struct Gaps {

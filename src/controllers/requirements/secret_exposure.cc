@@ -28,7 +28,16 @@ std::vector<std::string> ValuesOfExtraFlag(const doc::Value& values, std::string
   return out;
 }
 
+bool HasExtraFlag(const doc::Value& values, std::string_view flag) {
+  const auto is_flag = [&](std::string_view word) {
+    return word.substr(0, word.find('=')) == flag;
+  };
+  return std::ranges::any_of(doc::StringViewsAt(values, "arguments"), is_flag) ||
+         std::ranges::any_of(doc::StringViewsAt(values, "extraArgs"), is_flag);
+}
+
 bool MayLookUpSecrets(const doc::Value& values) {
+  if (HasExtraFlag(values, "--secret-parameters")) return true;
   std::vector<std::string> lists = ValuesOfExtraFlag(values, "--look-up");
   for (std::string& list : doc::StringsAt(values, "lookUp")) lists.push_back(std::move(list));
   for (const std::string& list : lists) {

@@ -14,6 +14,7 @@ from controllers.cases import (
     namespace_object,
     native_parameters,
     reports_and_events,
+    shared_account,
     waiting_work,
 )
 
@@ -26,4 +27,5 @@ common.run_tests(
     annotated_policies,
     native_parameters,
     namespace_object,
+    shared_account,
 )

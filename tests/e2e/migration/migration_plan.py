@@ -627,6 +627,28 @@ def test_lookups():
     check("an unknown lookup gets what `view` has", "pods" in allowed and "secrets" not in allowed, allowed)
 
 
+def test_secrets_as_parameters():
+    cel = {
+        "paramKind": {"apiVersion": "v1", "kind": "Secret"},
+        "paramRef": {"name": "login", "namespace": "shop", "parameterNotFoundAction": "Deny"},
+        "expressions": [{"expression": "params.type == 'Opaque'"}],
+    }
+    reader = KYVERNO.account("admission")
+    put(
+        classic("login", {"cel": cel}),
+        rbac("Role", "secrets", "shop", rules=[rule("secrets", READ)]),
+        binding("secrets", "secrets", reader, "shop", "Role"),
+    )
+    document = plan(1)
+    values = document["values"]
+    check("they are allowed where Kyverno may read them", "secrets@shop" in values["lookUp"], values)
+    check("and not everywhere", "parameters" not in values and found(document, "secrets-exposed"), document)
+    put(rbac("ClusterRole", "secrets", rules=[rule("secrets", READ)]), binding("secrets", "secrets", reader))
+    document = plan(1)
+    check("or in all namespaces", document["values"]["parameters"] == ["secrets"], document["values"])
+    check("if the user decides who may see them", found(document, "secrets-exposed"), document)
+
+
 def test_permissions():
     admin = {"apiGroup": RBAC, "kind": "ClusterRole", "name": "admin"}
     claims, jobs, gone = (
