@@ -10,6 +10,7 @@ from controllers.cases import (
     cleanup_and_ttl,
     common,
     exempt_objects,
+    failed_calls,
     many_kinds,
     namespace_object,
     native_parameters,
@@ -27,5 +28,6 @@ common.run_tests(
     annotated_policies,
     native_parameters,
     namespace_object,
+    failed_calls,
     shared_account,
 )
