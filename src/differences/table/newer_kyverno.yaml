@@ -43,6 +43,7 @@
   policy: >-
     rule.family == 'classic' && rule.fields.exists(f, f.path == 'validate/podSecurity/level') &&
     !rule.fields.exists(f, f.path == 'validate/podSecurity/version' && type(f.value) == string && f.value.matches('^v1[.]([12]?[0-9]|3[0-4])$'))
+  request: matched && m.request.object.?spec.?hostUsers.orValue(true) == false
 - id: pod-security-cgroups
   about: A `podSecurity` rule and a container's cgroup settings
   what: "At every version, a `podSecurity` rule in Portcullis denies a container with `hostCgroupNamespace: true`, unless you exclude the control `Host Namespaces`. Under `restricted`, it also denies a `securityContext.cgroupOptions.mountMode` other than `ReadOnly`, and no control name excludes that. Both fields are alpha in Kubernetes 1.38"
@@ -57,6 +58,7 @@
   advice: Replace the weekday with `*` in the schedules that were already generated. If a policy reads the weekday from the result, `portcullis check` shows what to write instead
   directions: [admits-more, denies-more, other-object]
   policy: "'time_to_cron' in rule.calls || 'time.tocron' in rule.calls"
+  request: matched && m.direction == 'other-object'
   recorded:
     - id: cron-weekday
       kind: jmespath
