@@ -195,8 +195,8 @@ void Attempt::NameDeniedFields(const match::AdmissionRequest& request, engine::O
   Review review = in_.review;
   review.masks_secrets = true;
   input::SecretMask secrets;
-  const Inputs inputs{in_.state, in_.generation, in_.endpoint,  in_.hook,     review,
-                      in_.arena, secrets,        in_.cpu_start, std::nullopt, nullptr};
+  const Inputs inputs{in_.state, in_.generation, in_.endpoint, in_.hook, review,    in_.arena,
+                      secrets,   in_.cpu_start,  std::nullopt, nullptr,  in_.shares};
   Attempt second(inputs);
   options.limits.timer = &second;
   if (!second.Prepare(request, options)) return;
@@ -251,6 +251,17 @@ void Attempt::CheckTtl(const match::AdmissionRequest& request, engine::Answer& a
   if (!warning->empty()) webhooks::AddWarnings({*warning}, answer, in_.arena);
 }
 
+// Waiting again would use up the time of the other policies. After one wait, a tenant's remaining
+// policies still get a try, because they may be cheap.
+bool Attempt::LacksWorker(const policy::PolicyInfo& policy) const {
+  const Review& review = in_.review;
+  if (review.is_low_priority) return false;
+  if (review.has_used_up_guest_cpu)
+    return IsLowPriority(policy, in_.generation.routing->Find(policy));
+  if (policy.ns.empty() || review.withdrawn_tenant_policies == 0) return false;
+  return review.withdrawn_tenant_policies > 1 || meter_.LacksShare(policy);
+}
+
 bool Attempt::Includes(const policy::PolicyInfo& policy) {
   if (!routed_->Includes(policy) || (skips_tenants_ && !policy.ns.empty())) return false;
   Review& review = in_.review;
@@ -259,17 +270,17 @@ bool Attempt::Includes(const policy::PolicyInfo& policy) {
       std::ranges::count(review.undecided, &policy, &Review::Undecided::policy) != 0) {
     return false;
   }
-  // The request could not get a worker for its low-priority policies. They are skipped, because
-  // waiting again would use up the time of the other policies.
-  if (review.has_used_up_guest_cpu && !review.is_low_priority &&
-      IsLowPriority(policy, in_.generation.routing->Find(policy))) {
-    review.undecided.push_back({&policy, kWorkersAreBusy, telemetry::Refusal::kOverload});
+  if (LacksWorker(policy)) {
+    review.LeaveOutForOverload(policy, kWorkersAreBusy);
+    return false;
+  }
+  if (meter_.LacksShare(policy)) {
+    meter_.StopForTenant(policy);
     return false;
   }
   const PolicyTraits* traits = is_late_ ? in_.generation.routing->Find(policy) : nullptr;
   if (traits == nullptr || traits->enforces) return true;
-  review.undecided.push_back(
-      {&policy, "no time is left for Audit policies", telemetry::Refusal::kOverload});
+  review.LeaveOutForOverload(policy, "no time is left for Audit policies");
   return false;
 }
 

@@ -39,6 +39,8 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
     std::optional<std::size_t> timed_by;
     // If this is not null, it also gets the time of each policy.
     std::vector<background::PolicyTime>* times;
+    // The tenants' shares of this thread, if it is an event loop.
+    TenantShares* shares = nullptr;
 
     // Returns true if the webhook only records requests for background rules. The request is then
     // only matched against those rules.
@@ -50,7 +52,9 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
   };
 
   explicit Attempt(const Inputs& inputs)
-      : in_(inputs), meter_(inputs.state.budgets, inputs.review, inputs.arena, inputs.cpu_start) {}
+      : in_(inputs),
+        meter_(inputs.state.budgets, inputs.review, inputs.arena, inputs.cpu_start, inputs.shares) {
+  }
 
   // Evaluates the request. Call this only once. The reply may point into this object.
   webhooks::Reply Run(std::string_view body);
@@ -81,6 +85,9 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
                    engine::Answer& answer) const;
   void ReportLimits(engine::Answer& answer);
   void CheckTtl(const match::AdmissionRequest& request, engine::Answer& answer);
+  // Returns true if the policy must be left out, because the request has waited in vain for the
+  // worker that the policy needs.
+  bool LacksWorker(const policy::PolicyInfo& policy) const;
   bool Includes(const policy::PolicyInfo& policy) override;
   void Start(const policy::PolicyInfo& policy) override;
   std::string_view Spend(std::uint32_t steps) override { return meter_.Spend(steps); }

@@ -26,6 +26,9 @@ struct TierBudget {
   std::size_t memory = 0;            // bytes per request
   // The most work that one uninterruptible call may do (base/work_meter.h).
   std::uint64_t max_work = 0;
+  // The part of `cpu` that namespaced policies get together, unless the thread is their own worker.
+  // The heavy tier has 0, because it limits them as guests (policy_meter.h).
+  std::chrono::microseconds tenant_cpu{0};
 };
 
 struct Budgets {
@@ -49,10 +52,12 @@ struct Budgets {
         light_memory(std::min(limit / 8 / (2 * threads + 1), policy_memory / 2)) {}
 
   TierBudget Of(Tier tier) const {
+    using std::chrono::microseconds;
     using std::chrono::milliseconds;
-    if (tier == Tier::kLoop) return {light_memory / 32, milliseconds(10), light_memory, 2'000'000};
+    if (tier == Tier::kLoop)
+      return {light_memory / 32, milliseconds(10), light_memory, 2'000'000, microseconds(300)};
     if (tier == Tier::kMedium)
-      return {light_memory / 8, milliseconds(100), light_memory, 20'000'000};
+      return {light_memory / 8, milliseconds(100), light_memory, 20'000'000, milliseconds(3)};
     return {std::numeric_limits<std::size_t>::max(), milliseconds(0), heavy_memory,
             std::numeric_limits<std::uint64_t>::max()};
   }

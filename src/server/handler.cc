@@ -86,8 +86,8 @@ bool Handler::Resume(const std::shared_ptr<Job>& job, bool keep_alive, std::stri
       job->SetAnswer(reviewer_.NoVerdict(telemetry::Refusal::kOverload, kWorkersAreBusy));
     } else {
       // The other policies may still deny it.
-      review.undecided.push_back({std::exchange(review.costliest, nullptr), kWorkersAreBusy,
-                                  telemetry::Refusal::kOverload});
+      if (!review.costly_tenant().empty()) ++review.withdrawn_tenant_policies;
+      review.LeaveOutForOverload(*std::exchange(review.costliest, nullptr), kWorkersAreBusy);
       review.tier = Tier::kLoop;
       review.is_low_priority = false;
     }

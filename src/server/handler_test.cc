@@ -7,6 +7,8 @@
 #include <filesystem>
 #include <fstream>
 #include <string>
+#include <thread>
+#include <vector>
 
 #include "input/document_stream.h"
 #include "input/files.h"
@@ -61,6 +63,21 @@ class Requests : public testing::Test {
   void Publish() {
     auto generation = std::make_shared<Generation>();
     static_cast<ServedPolicies&>(*generation) = PolicyFolder({}).Load();
+    state_.publisher.Publish(generation);
+  }
+
+  // Publishes these policies, whose calls of `time.now()` read `clock`.
+  void Publish(const std::string& policies, const provider::Clock& clock,
+               bool has_secrets = false) {
+    const std::string file = testing::TempDir() + "requests-" + std::to_string(getpid()) + ".yaml";
+    std::ofstream(file) << policies;
+    auto generation = std::make_shared<Generation>();
+    static_cast<ServedPolicies&>(*generation) = PolicyFolder({.paths = {file}}).Load();
+    std::filesystem::remove(file);
+    auto snapshot = std::make_shared<engine::Snapshot>(*generation->snapshot);
+    snapshot->providers.clock = &clock;
+    generation->snapshot = snapshot;
+    generation->has_secrets = has_secrets;
     state_.publisher.Publish(generation);
   }
 
@@ -154,21 +171,13 @@ class Denials : public Requests {
  protected:
   // Whether the denial names its field, under a policy whose first validation is `passes`.
   bool NamesField(const std::string& passes, bool has_secrets = false) {
-    const std::string file = testing::TempDir() + "denials-" + std::to_string(getpid()) + ".json";
-    std::ofstream(file) << R"({"apiVersion":"policies.kyverno.io/v1","kind":"ValidatingPolicy",
+    Publish(R"({"apiVersion":"policies.kyverno.io/v1","kind":"ValidatingPolicy",
       "metadata":{"name":"p"},"spec":{"matchConstraints":{"resourceRules":[{"apiGroups":[""],
       "apiVersions":["v1"],"operations":["CREATE"],"resources":["configmaps"]}]},
-      "validations":[{"expression":")"
-                        << passes << R"("},
-      {"expression":"object.metadata.name == 'a'","message":"wrong name"}]}})";
-    auto generation = std::make_shared<Generation>();
-    static_cast<ServedPolicies&>(*generation) = PolicyFolder({.paths = {file}}).Load();
-    std::filesystem::remove(file);
-    auto snapshot = std::make_shared<engine::Snapshot>(*generation->snapshot);
-    snapshot->providers.clock = &clock_;
-    generation->snapshot = snapshot;
-    generation->has_secrets = has_secrets;
-    state_.publisher.Publish(generation);
+      "validations":[{"expression":")" +
+                passes + R"("},
+      {"expression":"object.metadata.name == 'a'","message":"wrong name"}]}})",
+            clock_, has_secrets);
     const std::string response = ResponseOf(handler_, "POST", "/admit/validate", kReview);
     EXPECT_NE(response.find(R"("allowed":false)"), std::string::npos) << response;
     EXPECT_NE(response.find("wrong name"), std::string::npos) << response;
@@ -194,6 +203,161 @@ TEST_F(Denials, LeaveOutTheFieldWhenTheLoopHasNoTimeLeft) {
 TEST_F(Denials, ThatAreRepeatedToMaskSecretsLookForTheFieldOnce) {
   EXPECT_TRUE(NamesField("time.now() >= timestamp(0)", /*has_secrets=*/true));
   EXPECT_EQ(clock_.calls, 3);
+}
+
+using std::chrono::milliseconds;
+
+// Each call of `time.now()` takes `cpu` of CPU time, and then leaves the CPU for `pause`.
+class SlowClock final : public provider::Clock {
+ public:
+  std::int64_t NowNanoseconds() const override {
+    const std::uint64_t start = ThreadCpuTime();
+    while (std::chrono::nanoseconds(ThreadCpuTime() - start) < cpu) {
+    }
+    std::this_thread::sleep_for(pause);
+    return ++calls;
+  }
+
+  milliseconds cpu{0};
+  milliseconds pause{0};
+  mutable std::int64_t calls = 0;
+};
+
+// The workers have no threads, so a job that reaches their queue stays there.
+class Tenants : public Requests {
+ protected:
+  // The loop makes the meter look at the time, but its counted cost is that of an ordinary policy.
+  static constexpr const char* kReadsClock =
+      "time.now() >= timestamp(0) && lists.range(600).all(i, i >= 0)";
+  static constexpr const char* kCostly = "lists.range(200).all(a, lists.range(200).all(b, b >= 0))";
+
+  Tenants() {
+    workers_.Stop();
+    state_.stopped = false;
+    state_.workers = &workers_;
+  }
+
+  // The policy is cluster-wide if `ns` is empty.
+  static std::string Policy(const std::string& ns, const std::string& name,
+                            const std::string& expression) {
+    return "---\napiVersion: policies.kyverno.io/v1\nkind: " +
+           std::string(ns.empty() ? "" : "Namespaced") +
+           "ValidatingPolicy\nmetadata: {name: " + name + (ns.empty() ? "" : ", namespace: " + ns) +
+           R"(}
+spec:
+  matchConstraints:
+    resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [configmaps]}]
+  validations: [{expression: ")" +
+           expression + "\", message: " + name + " says no}]\n";
+  }
+
+  // Returns null if the event loop answers the request at once. The answer is then in `response_`.
+  std::shared_ptr<Job> Begin(const std::string& ns) {
+    std::string body(kReview);
+    body.replace(body.find("default"), std::string_view("default").size(), ns);
+    transport::HttpRequest request;
+    request.method = "POST";
+    request.target = "/admit/validate?timeout=30s";
+    request.content_type = "application/json";
+    request.body = body;
+    response_.clear();
+    return handler_.Answer(request, true, response_);
+  }
+  // Returns true if the job is answered within these turns of the loop.
+  bool IsAnswered(const std::shared_ptr<Job>& job, int turns) {
+    while (turns-- != 0) {
+      if (handler_.Resume(job, true, response_)) return true;
+    }
+    return false;
+  }
+  void FillQueue(const std::string& ns) {
+    for (int i = 0; i < 64; ++i) {
+      const std::shared_ptr<Job> job = Begin(ns);
+      ASSERT_NE(job, nullptr);
+      ASSERT_FALSE(IsAnswered(job, 2));
+    }
+  }
+  bool Says(std::string_view text) const { return response_.find(text) != std::string::npos; }
+
+  Workers workers_{state_};
+  SlowClock clock_;
+  std::string response_;
+};
+
+TEST_F(Tenants, MoveToTheirWorkerLongBeforeTheLoopsTimeIsUp) {
+  clock_.cpu = milliseconds(1);
+  Publish(
+      Policy("", "wide", "lists.range(3000).all(i, i >= 0)") +
+          Policy("shop", "slow", "time.now() >= timestamp(0) && lists.range(3000).all(i, i >= 0)"),
+      clock_);
+  const std::shared_ptr<Job> job = Begin("shop");
+  ASSERT_NE(job, nullptr);
+  EXPECT_EQ(job->review.tier, Tier::kMedium);
+  EXPECT_TRUE(job->review.is_low_priority);
+  EXPECT_EQ(job->review.costliest->name, "slow");
+}
+
+TEST_F(Tenants, AreNotMovedByABusyMachine) {
+  clock_.cpu = milliseconds(1);
+  clock_.pause = milliseconds(50);
+  Publish(Policy("shop", "ordinary", kReadsClock), clock_);
+  for (int i = 0; i < 5; ++i) EXPECT_EQ(Begin("shop"), nullptr);
+  EXPECT_EQ(clock_.calls, 5);
+}
+
+TEST_F(Tenants, AreNotChargedForClusterWidePolicies) {
+  clock_.cpu = milliseconds(5);
+  Publish(
+      Policy("", "wide", kReadsClock) + Policy("shop", "cheap", "lists.range(600).all(i, i >= 0)"),
+      clock_);
+  for (int i = 0; i < 5; ++i) EXPECT_EQ(Begin("shop"), nullptr);
+  EXPECT_EQ(clock_.calls, 5);
+}
+
+TEST_F(Tenants, ThatHaveUsedUpTheirShareStayOffTheLoop) {
+  clock_.cpu = milliseconds(500);
+  Publish(Policy("shop", "blocks", "time.now() >= timestamp(0)") + Policy("other", "own", "false"),
+          clock_);
+  EXPECT_EQ(Begin("shop"), nullptr);
+  const std::shared_ptr<Job> job = Begin("shop");
+  ASSERT_NE(job, nullptr);
+  EXPECT_TRUE(job->review.is_low_priority);
+  EXPECT_EQ(clock_.calls, 1);
+  EXPECT_EQ(Begin("other"), nullptr);
+  EXPECT_TRUE(Says("own says no")) << response_;
+}
+
+TEST_F(Tenants, TakeTurnsInTheQueue) {
+  Publish(Policy("shop", "costly", kCostly) + Policy("other", "costly", kCostly), clock_);
+  FillQueue("shop");
+  EXPECT_FALSE(IsAnswered(Begin("other"), 10));
+  EXPECT_TRUE(IsAnswered(Begin("shop"), 2));
+  EXPECT_TRUE(Says("503") && Says("costly could not be evaluated")) << response_;
+}
+
+TEST_F(Tenants, WithAFullQueueAreStillJudgedByClusterWidePolicies) {
+  std::string policies = Policy("", "wide", "false");
+  for (int i = 0; i < 20; ++i) policies += Policy("shop", "costly-" + std::to_string(i), kCostly);
+  Publish(policies, clock_);
+  FillQueue("shop");
+  // The request is queued twice at most, however many policies are costly.
+  EXPECT_TRUE(IsAnswered(Begin("shop"), 3));
+  EXPECT_TRUE(Says("wide says no")) << response_;
+}
+
+TEST(TenantShares, AllowABurstAndThenATwentiethOfTheTime) {
+  TenantShares shares;
+  const Time start = Time() + std::chrono::hours(1);
+  shares.Charge("shop", milliseconds(10), start);
+  EXPECT_FALSE(shares.IsUsedUp("shop", start));
+  shares.Charge("shop", milliseconds(5), start);
+  EXPECT_TRUE(shares.IsUsedUp("shop", start + milliseconds(99)));
+  EXPECT_FALSE(shares.IsUsedUp("shop", start + milliseconds(100)));
+  EXPECT_FALSE(shares.IsUsedUp("other", start));
+  // An idle tenant saves no more than one burst.
+  const Time later = start + std::chrono::hours(1);
+  shares.Charge("shop", milliseconds(11), later);
+  EXPECT_TRUE(shares.IsUsedUp("shop", later));
 }
 
 }  // namespace

@@ -20,9 +20,36 @@ constexpr std::uint64_t kGuaranteedSteps = 20'000;
 // A call with at least this many units of work is refused once the policy's deadline has passed,
 // despite the guaranteed steps.
 constexpr std::uint64_t kLongCall = 1'000'000;
+// On a busy machine, cold caches and page faults can multiply the CPU time of a cheap evaluation.
+// So namespaced policies get kTenantTolerance times their time while their counted cost is below
+// kOrdinaryTenantCost. One uninterruptible call of theirs must also fit into that longer time.
+constexpr std::uint64_t kOrdinaryTenantCost = 4'000;
+constexpr int kTenantTolerance = 10;
 constexpr std::string_view kInterrupted = "operation interrupted";
 
 }  // namespace
+
+PolicyMeter::~PolicyMeter() {
+  current = nullptr;
+  if (shares_ == nullptr || costliest_of_tenant_ == nullptr) return;
+  if (const auto cpu = tenant_clock_.ExcessOver(TenantShares::kFree); cpu.count() != 0)
+    shares_->Charge(costliest_of_tenant_->ns, cpu, std::chrono::steady_clock::now());
+}
+
+bool PolicyMeter::LacksShare(const policy::PolicyInfo& policy) const {
+  return !policy.ns.empty() && shares_ != nullptr &&
+         shares_->IsUsedUp(policy.ns, std::chrono::steady_clock::now());
+}
+
+void PolicyMeter::StopForTenant(const policy::PolicyInfo& policy) {
+  overrun_ = Overrun::kTime;
+  is_tenant_overrun_ = true;
+  if (costliest_of_tenant_ == nullptr) costliest_of_tenant_ = &policy;
+}
+
+std::uint64_t PolicyMeter::CountedCost() const {
+  return steps_ + counted_work_ / 8 + (arena_.bytes_used() - first_byte_) / 16;
+}
 
 std::chrono::nanoseconds PolicyMeter::UsedCpuTime() const {
   const std::uint64_t now = ThreadCpuTime();
@@ -53,10 +80,20 @@ void PolicyMeter::Start(const policy::PolicyInfo& policy, bool is_low_priority, 
     is_guest_ = is_low_priority && !review_.is_low_priority;
     if (is_guest_) guest_cpu_start_ = ThreadCpuTime();
   }
+  is_limited_tenant_ =
+      !policy.ns.empty() && tier_.tenant_cpu.count() != 0 && !review_.is_low_priority;
+  if (is_limited_tenant_) tenant_clock_.Start();
   Spend(0);
 }
 
+void PolicyMeter::CheckTenantTime() {
+  const bool is_ordinary = cost_of_tenant_ + CountedCost() < kOrdinaryTenantCost;
+  const auto limit = tier_.tenant_cpu * (is_ordinary ? kTenantTolerance : 1);
+  if (tenant_clock_.ExcessOver(limit).count() != 0) StopForTenant(*policy_);
+}
+
 void PolicyMeter::CheckCpuTime(Time now) {
+  if (is_limited_tenant_) CheckTenantTime();
   const std::chrono::milliseconds cpu = TimeBudget().cpu;
   if (cpu.count() == 0 || now - review_.begun <= cpu || now < next_cpu_check_) return;
   next_cpu_check_ = now + std::chrono::milliseconds(1);  // reading the CPU time is a system call
@@ -77,7 +114,7 @@ std::string_view PolicyMeter::Spend(std::uint32_t steps) {
 
 bool PolicyMeter::Allows(std::uint64_t units) {
   if (overrun_ != Overrun::kNone) return false;
-  const bool fits = units <= TimeBudget().max_work;
+  const bool fits = units <= TimeBudget().max_work / (is_limited_tenant_ ? kTenantTolerance : 1);
   // `units` is an upper bound that is usually far too high, so it only decides when to check the
   // clock.
   if (fits && Spend(static_cast<std::uint32_t>(std::min(units / 64, kStepsPerCheck))).empty() &&
@@ -140,7 +177,15 @@ void PolicyMeter::Stop() {
   if (policy == nullptr) return;
   const bool is_exhausted = arena_.exhausted();
   const std::size_t bytes = arena_.bytes_used() - first_byte_;
-  std::uint64_t cost = steps_ + counted_work_ / 8 + bytes / 16;
+  std::uint64_t cost = CountedCost();
+  if (std::exchange(is_limited_tenant_, false)) {
+    tenant_clock_.Stop();
+    cost_of_tenant_ += cost;
+    if (cost >= highest_cost_of_tenant_) {
+      highest_cost_of_tenant_ = cost;
+      costliest_of_tenant_ = policy;
+    }
+  }
   if (is_exhausted && !has_full_budget_ && overrun_ != Overrun::kDeadline &&
       overrun_ != Overrun::kSearch) {
     overrun_ = Overrun::kMemory;

@@ -8,16 +8,16 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "background/receipt.h"
 #include "lookup/session.h"
 #include "server/budgets.h"
 #include "server/generation.h"
+#include "server/tenant_time.h"
 
 namespace portcullis::server {
-
-using Time = std::chrono::steady_clock::time_point;
 
 inline std::uint64_t NanosecondsSince(Time start) {
   return static_cast<std::uint64_t>(
@@ -59,6 +59,8 @@ struct Review {
   // True once low-priority policies have used up their time on the other policies' heavy workers.
   // From then on, they run only on the low-priority workers.
   bool has_used_up_guest_cpu = false;
+  // How many namespaced policies were left out because their worker was not free.
+  unsigned withdrawn_tenant_policies = 0;
   std::vector<Undecided> undecided;
   // Policies that have already passed, and are left out of the next evaluation to save memory.
   std::vector<const policy::PolicyInfo*> passed;
@@ -68,6 +70,17 @@ struct Review {
   // True if the user is excluded from policies, but the request is recorded anyway.
   bool is_user_excluded = false;
 
+  // Returns the namespace of the costliest policy, or "" if there is none or it is cluster-wide.
+  std::string_view costly_tenant() const {
+    return costliest == nullptr ? std::string_view() : costliest->ns;
+  }
+  // Marks the policy as undecided, because there is no time or no worker for it.
+  void LeaveOutForOverload(const policy::PolicyInfo& policy, std::string_view why) {
+    Undecided& item = undecided.emplace_back();
+    item.policy = &policy;
+    item.why = why;
+    item.reason = telemetry::Refusal::kOverload;
+  }
   Time half_time() const { return begun + (deadline - begun) / 2; }
 };
 

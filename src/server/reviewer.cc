@@ -200,20 +200,24 @@ Reviewer::Step Reviewer::Run(const webhooks::Endpoint& endpoint,
   while (request.body.size() > state_.budgets.Of(review.tier).max_body)
     review.tier = review.tier == Tier::kLoop ? Tier::kMedium : Tier::kHeavy;
   Step step = Step::kOutgrown;
+  const std::chrono::nanoseconds charged_before = shares_.charged();
   if (review.tier == tier) {
     // On an event loop, only every eighth request is timed. Reading the clock twice would add a
     // tenth to the time of some policies.
     constexpr std::uint64_t kTimedEvery = 8;
     const auto timed_by =
         tier != Tier::kLoop || ++runs_ % kTimedEvery == 0 ? std::optional(thread_) : std::nullopt;
-    step = Evaluate({state_, generation, endpoint, hook, review, arena_, secrets_, cpu_start,
-                     timed_by, state_.kyverno_metrics ? &times_ : nullptr},
-                    request, answer);
+    step = Evaluate(
+        {state_, generation, endpoint, hook, review, arena_, secrets_, cpu_start, timed_by,
+         state_.kyverno_metrics ? &times_ : nullptr, tier == Tier::kLoop ? &shares_ : nullptr},
+        request, answer);
   }
   const std::chrono::nanoseconds age(NanosecondsSince(review.begun));
   const auto blocking = 4 * state_.budgets.Of(Tier::kLoop).cpu;
+  // A tenant's time counts against its own share, because other namespaces use the same webhook.
+  const std::chrono::nanoseconds of_tenant = shares_.charged() - charged_before;
   if (tier == Tier::kLoop && hook != nullptr && age > blocking &&
-      std::chrono::nanoseconds(ThreadCpuTime() - cpu_start) > blocking) {
+      std::chrono::nanoseconds(ThreadCpuTime() - cpu_start) - of_tenant > blocking) {
     hook->blocking_until = review.begun + age + std::chrono::minutes(1);
   }
   if (step == Step::kAnswered) {
@@ -258,8 +262,12 @@ Reviewer::Step Reviewer::Evaluate(const Attempt::Inputs& inputs,
     const bool needs_time = meter.overrun() == PolicyMeter::Overrun::kTime;
     if (needs_time || (is_overrun && review.tier != Tier::kHeavy)) {
       if (review.tier == Tier::kHeavy) review.has_used_up_guest_cpu = true;
-      review.tier = needs_time && review.tier == Tier::kLoop ? Tier::kMedium : Tier::kHeavy;
       review.costliest = meter.costliest();
+      // A namespaced policy gets the whole time of the medium tier only on the tenants' worker.
+      const bool has_had_medium_time = review.tier == Tier::kHeavy ||
+                                       (review.tier == Tier::kMedium &&
+                                        (review.is_low_priority || review.costly_tenant().empty()));
+      review.tier = needs_time && !has_had_medium_time ? Tier::kMedium : Tier::kHeavy;
       review.is_low_priority =
           review.costliest != nullptr &&
           IsLowPriority(*review.costliest, inputs.generation.routing->Find(*review.costliest));

@@ -67,6 +67,7 @@ class Reviewer {
   base::Arena arena_;
   input::SecretMask secrets_;
   std::vector<background::PolicyTime> times_;
+  TenantShares shares_;  // used only on an event loop
   std::uint64_t runs_ = 0;
 };
 

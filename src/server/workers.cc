@@ -6,8 +6,11 @@
 
 #include <algorithm>
 #include <chrono>
+#include <ranges>
 #include <string_view>
 #include <utility>
+
+#include "base/platform.h"
 
 namespace portcullis::server {
 namespace {
@@ -57,16 +60,18 @@ void Advance(const std::shared_ptr<Job>& job, Reviewer& reviewer, Workers& worke
 }
 
 Workers::Workers(ServerState& state) : state_(state) {
-  const auto start = [this](Lane& lane, std::size_t count) {
+  const auto start = [this](Tier tier, bool is_low_priority, std::size_t count) {
     for (std::size_t i = 0; i < count; ++i) {
-      threads_.emplace_back(
-          [this, &lane, thread = state_.budgets.loops + threads_.size()] { Work(lane, thread); });
+      threads_.emplace_back([=, this, thread = state_.budgets.loops + threads_.size()] {
+        if (is_low_priority) base::LowerThreadPriority();
+        Work(LaneOf(tier, is_low_priority), thread);
+      });
     }
   };
-  start(LaneOf(Tier::kMedium, false), state.budgets.loops);
-  start(LaneOf(Tier::kMedium, true), 1);
-  start(LaneOf(Tier::kHeavy, false), state.budgets.heavy_workers);
-  start(LaneOf(Tier::kHeavy, true), 1);
+  start(Tier::kMedium, /*is_low_priority=*/false, state.budgets.loops);
+  start(Tier::kMedium, /*is_low_priority=*/true, 1);
+  start(Tier::kHeavy, /*is_low_priority=*/false, state.budgets.heavy_workers);
+  start(Tier::kHeavy, /*is_low_priority=*/true, 1);
 }
 
 void Workers::Stop() {
@@ -85,7 +90,16 @@ void Workers::Submit(const std::shared_ptr<Job>& job) {
   const Time now = std::chrono::steady_clock::now();
   job->queued_until = now + (job->review.deadline - now) / 2;
   job->stage = Job::Stage::kOffloaded;
-  lane.queue.push_back(job);
+  // A job that a cluster-wide policy has made costly goes to the end. If it is an Audit policy, a
+  // full queue then leaves it out at once, instead of delaying the request.
+  const std::string_view tenant = job->review.costly_tenant();
+  const bool goes_last = job->review.costliest != nullptr && tenant.empty();
+  const auto newest_first = std::views::reverse(lane.queue);
+  const auto previous = std::ranges::find_if(newest_first, [&](const std::shared_ptr<Job>& other) {
+    return goes_last || other->review.costly_tenant() == tenant;
+  });
+  job->round = (previous == newest_first.end() ? lane.round : (*previous)->round) + 1;
+  lane.queue.insert(std::ranges::upper_bound(lane.queue, job->round, {}, &Job::round), job);
   lane.wake.notify_one();
 }
 
@@ -113,6 +127,7 @@ void Workers::Work(Lane& lane, std::size_t thread) {
     if (state_.stopped) return;
     const std::shared_ptr<Job> job = std::move(lane.queue.front());
     lane.queue.pop_front();
+    lane.round = job->round;
     lock.unlock();
     Reviewer reviewer(state_, thread);  // an idle worker holds no policies and no memory
     Advance(job, reviewer, *this);

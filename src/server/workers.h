@@ -2,8 +2,9 @@
 #define PORTCULLIS_SERVER_WORKERS_H_
 
 // Runs the requests that are too costly for an event loop (budgets.h) on worker threads. Namespaced
-// and Audit policies have threads of their own, so that they cannot delay enforcement. The Workers
-// class is thread-safe.
+// and Audit policies have threads of their own, so that they cannot delay enforcement. On those,
+// the namespaces take turns, so that one cannot fill the queue for the others. The Workers class is
+// thread-safe.
 
 #include <array>
 #include <atomic>
@@ -44,6 +45,8 @@ struct Job {
   const std::function<void()> wake;  // wakes the job's event loop
   // If no worker has started the job by this time, it is withdrawn from the queue.
   Time queued_until;
+  // A queue is sorted by this number, and each namespace has at most one job in each round.
+  std::uint64_t round = 0;
   std::atomic<Stage> stage{Stage::kWaiting};
   std::string answer_text;
   transport::HttpAnswer answer;
@@ -67,6 +70,7 @@ class Workers {
  private:
   struct Lane {
     std::deque<std::shared_ptr<Job>> queue;
+    std::uint64_t round = 0;  // the round of the job that has started last
     std::condition_variable wake;
   };
 
