@@ -21,7 +21,8 @@ constexpr std::uint64_t kRereadMilliseconds = 250;
 }  // namespace
 
 bool IsLarge(const JournalEntry& entry) {
-  return go::Base64DecodedSize(entry.packed.size()) > kLargestSmallEntryBytes;
+  return entry.is_of_busy_sender ||
+         go::Base64DecodedSize(entry.packed.size()) > kLargestSmallEntryBytes;
 }
 
 LargeEntryQueue::LargeEntryQueue(Environment& env, JournalWriter& journal)

@@ -20,7 +20,8 @@
 
 namespace portcullis::background {
 
-// Returns true if the entry takes more than 8 KiB of its Secret.
+// Returns true if the entry takes more than 8 KiB of its Secret, or comes from a namespace or user
+// that has recently recorded many small ones (recent_senders.h).
 bool IsLarge(const JournalEntry& entry);
 
 class LargeEntryQueue {

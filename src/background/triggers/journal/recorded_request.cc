@@ -146,9 +146,16 @@ JournalEntry WholeEntryFor(const match::AdmissionRequest& request,
       DigestOfObject(request.resource.group, request.resource.resource, request.ns, request.name);
   const auto now = std::chrono::duration_cast<std::chrono::microseconds>(
       std::chrono::system_clock::now().time_since_epoch());
-  return {ShardOf(kRequestShards, object, !rules.front()->policy->info->ns.empty()),
-          object + "." + std::to_string(now.count()) + "." + webhooks::ShortDigest(text, 8),
-          PackEntry(text), is_excluded ? RequestSummary() : RequestSummary::Of(request)};
+  const auto digest_of = [&arena](std::string_view type, std::string_view name) {
+    return webhooks::ShortDigest(arena.Join({type, "/", name}), 16);
+  };
+  const bool is_cluster_scoped = request.ns.empty() || IsAboutNamespace(request);
+  return {.shard = ShardOf(kRequestShards, object, !rules.front()->policy->info->ns.empty()),
+          .key = object + "." + std::to_string(now.count()) + "." + webhooks::ShortDigest(text, 8),
+          .packed = PackEntry(text),
+          .summary = is_excluded ? RequestSummary() : RequestSummary::Of(request),
+          .namespace_digest = is_cluster_scoped ? "" : digest_of("namespace", request.ns),
+          .user_digest = digest_of("user", request.user_info.StringAt("username"))};
 }
 
 // Returns true if this DELETE finally removes an evicted Pod. It counts although the Pod is already

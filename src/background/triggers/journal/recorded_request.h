@@ -40,6 +40,12 @@ struct JournalEntry {
   std::string packed;
   // The summary is empty for an excluded user, whose request starts no rule in any case.
   RequestSummary summary;
+  // These digests identify who fills the journal (recent_senders.h), and are not stored. The first
+  // is empty for a cluster-scoped object, such as a Namespace.
+  std::string namespace_digest;
+  std::string user_digest;
+  // True if the entry's namespace or user has recently recorded so much that it counts as large.
+  bool is_of_busy_sender = false;
 
   // Returns the OBJECT_DIGEST of the key.
   std::string_view object() const { return std::string_view(key).substr(0, key.find('.')); }

@@ -82,6 +82,9 @@ void RequestRecorder::Record(JournalEntry entry, bool may_hold,
     if (may_hold) Lose(entry.summary, "the request is too large for the journal");
     return done(false);
   }
+  // A large entry is not counted, because it cannot take the room of small ones anyway.
+  if (!IsLarge(entry))
+    entry.is_of_busy_sender = senders_.CountAndCheckBusy(entry, uv_now(env_.loop()));
   // If more than a whole Secret is unsent, the entry would not be written before its timeout.
   const std::size_t unsent = journal_.UnsentBytes(entry.shard) + large_.WaitingBytesLike(entry);
   const bool is_congested = go::Base64DecodedSize(unsent) > kJournalShardBytes;

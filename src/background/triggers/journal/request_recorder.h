@@ -15,6 +15,7 @@
 
 #include "background/triggers/journal/journal.h"
 #include "background/triggers/journal/large_entry_queue.h"
+#include "background/triggers/journal/recent_senders.h"
 #include "background/triggers/journal/recorded_request.h"
 
 namespace portcullis::background {
@@ -80,6 +81,7 @@ class RequestRecorder {
   // The key of both maps is the number of the Secret.
   std::map<std::size_t, Backlog> backlogs_;
   std::map<std::size_t, Usage> usage_;
+  RecentSenders senders_;
   JournalWriter journal_;
   LargeEntryQueue large_;
   net::Timer retry_;
