@@ -67,6 +67,7 @@ void Run() {
   if (IsSelected<kExample>()) kExample();
 }
 
+void RunBusyExamples();
 void RunChangeExamples();
 void RunDeletionExamples();
 void RunEventExamples();

@@ -19,7 +19,7 @@ int main(int argc, char** argv) {
        {RunFollowingExamples, RunShareExamples, RunChangeExamples, RunDeletionExamples,
         RunFailureExamples, RunOwnershipExamples, RunValueExamples, RunRequesterExamples,
         RunHoldExamples, RunEventExamples, RunMutationExamples, RunOrderExamples,
-        RunRecordingExamples, RunJournalExamples, RunLargeRequestExamples})
+        RunRecordingExamples, RunJournalExamples, RunLargeRequestExamples, RunBusyExamples})
     run();
   std::printf("%d passed, %d failed\n", Results().passed, Results().failed);
   return Results().failed == 0 && Results().passed != 0 ? 0 : 1;

@@ -132,6 +132,24 @@ bool IsLoadedOrGone(ClusterClient& client, const PolicyView& view, const Removed
          (removed.contains(id) && IsGoneNow(client, id, removed.at(id)));
 }
 
+// Lets the requests that have piled up for one object share a delay of the throttle, so that a busy
+// object builds no backlog. The last request still waits, so a fight with another controller stays
+// throttled. If each write draws several requests, they could multiply, so every 30th waits too.
+//
+// A request of our own never waits for the others, because most rules skip it without any delay.
+// If all requests are our own, rules may be triggering each other, and each request waits.
+void ShareThrottle(std::deque<AcceptedRequest>& accepted) {
+  constexpr std::size_t kRequestsForEachDelay = 30;
+  if (std::ranges::all_of(accepted, &AcceptedRequest::is_own)) return;
+  std::set<std::string_view> requests;
+  bool is_delay_due = true;
+  for (AcceptedRequest& one : std::views::reverse(accepted)) {
+    if (requests.insert(one.request_uid).second && requests.size() % kRequestsForEachDelay == 0)
+      is_delay_due = true;
+    one.skips_throttle = one.is_own || !std::exchange(is_delay_due, false);
+  }
+}
+
 }  // namespace
 
 RequestInbox::RequestInbox(Environment& env, JournalGuard& guard,
@@ -361,6 +379,7 @@ void RequestInbox::Reconcile(const std::string& key, const controllers::WorkQueu
       [this, key, done](const std::shared_ptr<Batch>& batch) {
         if (batch->is_compared && batch->accepted.empty()) found_at_start_.erase(key);
         if (batch->decided.empty() || is_stopped_) return done({batch->waits});
+        ShareThrottle(batch->accepted);
         open_[key] = batch;
         if (!batch->creations.empty()) started_creations_[key].merge(batch->creations);
         done({});

@@ -37,6 +37,8 @@ struct AcceptedRequest {
   bool is_own = false;
   // The `uid` of the AdmissionRequest.
   std::string request_uid = {};
+  // True if the request has piled up with others, one of which waits for TriggerQueue's throttle.
+  bool skips_throttle = false;
 };
 
 class RequestInbox {

@@ -373,6 +373,7 @@ void TriggerController::OnRequest(const AcceptedRequest& request, std::function<
               {.rule = found->second,
                .urgency = controllers::Urgency::kChange,
                .request = request.request,
+               .skips_throttle = request.skips_throttle,
                .done = std::move(done)});
 }
 

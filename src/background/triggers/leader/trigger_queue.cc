@@ -90,10 +90,19 @@ void TriggerQueue::Revive(Work& work, const std::function<bool(const WorkItem&)>
   }
 }
 
-void TriggerQueue::Schedule(const std::string& uid, const Work& work) {
+bool TriggerQueue::IsThrottled(const std::string& uid, const Work& work) const {
+  // A request that is kept, but has not failed, has piled up during a pause or a shutdown.
+  const auto has_piled_up = [](const WorkItem& item) {
+    return !item.request.empty() && !item.failures.since &&
+           (item.skips_throttle || !item.kept_key.empty());
+  };
   const auto writes = writes_.find(uid);
-  const bool is_throttled = writes != writes_.end() && writes->second > kWritesBeforeThrottling;
-  queue_.Prefer(uid, work.urgency(), is_throttled ? kThrottleMilliseconds : 0);
+  return writes != writes_.end() && writes->second > kWritesBeforeThrottling &&
+         std::ranges::none_of(work.waiting, has_piled_up);
+}
+
+void TriggerQueue::Schedule(const std::string& uid, const Work& work) {
+  queue_.Prefer(uid, work.urgency(), IsThrottled(uid, work) ? kThrottleMilliseconds : 0);
 }
 
 void TriggerQueue::RetryFailed() {
@@ -316,7 +325,7 @@ void TriggerQueue::OnRunEnded(const TriggerJob& job, std::uint64_t serial, const
     parts_.learn(job, job.tasks[number], job.outcomes[number]);
   work.is_running = false;
   KeepRequests(job.uid, work);
-  const bool is_throttled = !work.waiting.empty() && writes_[job.uid] > kWritesBeforeThrottling;
+  const bool is_throttled = !work.waiting.empty() && IsThrottled(job.uid, work);
   retries = retries || (!work.waiting.empty() && std::ranges::all_of(work.waiting, AwaitsJournal));
   if (!work.waiting.empty()) queue_.Add(job.uid);
   done({retries || is_throttled, is_throttled ? kThrottleMilliseconds : 0, work.urgency()});

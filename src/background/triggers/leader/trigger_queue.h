@@ -104,6 +104,8 @@ class TriggerQueue {
 
   // Moves the failed items that `which` selects to `work.waiting`.
   void Revive(Work& work, const std::function<bool(const WorkItem&)>& which);
+  // Returns true if the trigger's work must wait, because its rules have written so often.
+  bool IsThrottled(const std::string& uid, const Work& work) const;
   void Schedule(const std::string& uid, const Work& work);
   void Retry(const std::string& uid, const Done& done);
   void Reconcile(const std::string& uid, const Done& done);

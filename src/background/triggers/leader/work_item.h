@@ -28,6 +28,8 @@ struct WorkItem {
   Moment event = {};
   // The recorded admission request that has caused this work, as JSON, or empty.
   std::string request = {};
+  // True if `request` has piled up with others, one of which waits for the throttle instead.
+  bool skips_throttle = false;
   // When a request or mutate-existing work was queued, in microseconds. Other items have 0.
   std::int64_t order = 0;
   // The queue calls this once `request` is finished or stored for a retry, so that the webhook's
