@@ -116,7 +116,7 @@ def measure(scene: str, options: argparse.Namespace) -> bool:
             command = [work / "load", port, target, work / "shop.json", CLIENTS, options.rate, 10**9]
             with subprocess.Popen([*map(str, command)]) as flood:
                 try:
-                    time.sleep(1)  # the clients' TLS handshakes are not measured
+                    time.sleep(2)  # the clients' TLS handshakes are not measured
                     p99, failures = probe(work, port, server.pid, options.seconds)
                     if flood.poll() is not None:
                         sys.exit("the tenant's clients have ended early")

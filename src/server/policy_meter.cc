@@ -32,8 +32,12 @@ constexpr std::string_view kInterrupted = "operation interrupted";
 PolicyMeter::~PolicyMeter() {
   current = nullptr;
   if (shares_ == nullptr || costliest_of_tenant_ == nullptr) return;
-  if (const auto cpu = tenant_clock_.ExcessOver(TenantShares::kFree); cpu.count() != 0)
-    shares_->Charge(costliest_of_tenant_->ns, cpu, std::chrono::steady_clock::now());
+  std::chrono::nanoseconds cpu = tenant_clock_.ExcessOver(TenantShares::kFree);
+  if (cpu.count() == 0) return;
+  // An attempt that ran out of time was wasted. It costs extra, so that most requests of a flood
+  // go to the worker without one.
+  if (is_tenant_overrun_) cpu += tier_.tenant_cpu * kTenantTolerance;
+  shares_->Charge(costliest_of_tenant_->ns, cpu, std::chrono::steady_clock::now());
 }
 
 bool PolicyMeter::LacksShare(const policy::PolicyInfo& policy) const {

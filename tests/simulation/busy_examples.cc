@@ -21,12 +21,12 @@ class BusyCluster : public Cluster {
               const std::string& failure_policy = "Fail")
       : Cluster(1, {}, QuietLog()) {
     AddNamespace("notes");
+    Expect(Create(R"({"kind":"ConfigMap","metadata":{"name":"busy","namespace":"shop"}})").ok());
     Expect(Create(Fill(R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy",
         "metadata":{"name":"p"},"spec":{"background":false,"failurePolicy":"%1",
         "rules":[{"name":"r","match":{"any":[{"resources":%2}]},%3}]}})",
                        {failure_policy, match, body}))
                .ok());
-    Expect(Create(R"({"kind":"ConfigMap","metadata":{"name":"busy","namespace":"shop"}})").ok());
     StartReplicas();
     RunFor(kUntilListed);
   }
