@@ -164,7 +164,7 @@ void FindAtomicFields(const cel::Ast& ast, const Expr& literal, const PatchPlace
       continue;
     }
     out.push_back({"`" + std::string(name) +
-                       "` is atomic: an apply configuration that sets it fails on every object",
+                       "` is atomic: an apply configuration fails whenever it sets this field",
                    HelpForAtomicField(ast, parts[i].expr, field), parts[i].position});
   }
 }

@@ -15,6 +15,7 @@
 #include "policy/kyverno/common/ttl.h"
 #include "server/label_check.h"
 #include "server/policy_warnings.h"
+#include "server/write_mistakes.h"
 #include "webhooks/denied_fields.h"
 
 namespace portcullis::server {
@@ -109,11 +110,17 @@ bool Attempt::Prepare(const match::AdmissionRequest& request, engine::Options& o
   return true;
 }
 
-void Attempt::CheckPolicy(const doc::Value& policy, engine::Answer& answer) {
-  if (!in_.state.permissions) return;
-  session_.emplace(*in_.state.cluster, in_.review.memo, in_.arena, in_.review.deadline);
-  CheckPermissions(policy, *in_.state.permissions, in_.generation, *session_,
-                   PolicyWarnings(policy, in_.generation, *in_.state.permissions), answer);
+void Attempt::CheckPolicy(const match::AdmissionRequest& request, engine::Answer& answer) {
+  ServerState& state = in_.state;
+  if (!state.ignores_failures) RefuseCertainFailure(request, in_.generation, answer, in_.arena);
+  if (state.permissions && answer.allowed) {
+    session_.emplace(*state.cluster, in_.review.memo, in_.arena, in_.review.deadline);
+    CheckPermissions(request.object, *state.permissions, in_.generation, *session_,
+                     PolicyWarnings(request, in_.generation, *state.permissions), answer);
+  }
+  if (!is_waiting())
+    AddMistakes(request.object, in_.generation, state.budgets.Of(Tier::kMedium).cpu, answer,
+                in_.arena);
 }
 
 void Attempt::Comment(const match::AdmissionRequest& request, const engine::Options& options,
@@ -124,9 +131,6 @@ void Attempt::Comment(const match::AdmissionRequest& request, const engine::Opti
   if (const auto* endpoint = in_.endpoint.kyverno();
       endpoint != nullptr && endpoint->protects_labels())
     return CheckLabels(request, endpoint->protects_namespaced_labels(), answer);
-  if (const auto* endpoint = in_.endpoint.kyverno();
-      endpoint != nullptr && endpoint->is_detailed() && in_.state.permissions)
-    webhooks::AddWarnings(EditWarnings(request.old_object, request.object), answer, in_.arena);
   if (!in_.records()) ReportLimits(answer);
   if (answer.allowed) return CheckTtl(request, answer);
   // Naming the denied fields takes a second evaluation, for which the heavy tier has no memory to

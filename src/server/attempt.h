@@ -74,7 +74,7 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
 
  private:
   bool Prepare(const match::AdmissionRequest& request, engine::Options& options) override;
-  void CheckPolicy(const doc::Value& policy, engine::Answer& answer) override;
+  void CheckPolicy(const match::AdmissionRequest& request, engine::Answer& answer) override;
   void Comment(const match::AdmissionRequest& request, const engine::Options& options,
                engine::Answer& answer) override;
   // Returns true if the Reviewer will discard this denial and evaluate the request again.

@@ -7,24 +7,12 @@
 #include "background/catalog.h"
 #include "doc/accessors.h"
 #include "mistakes/background_rules.h"
-#include "mistakes/debug_containers.h"
-#include "mistakes/subresource_selectors.h"
 #include "model/exception.h"
 #include "server/wrong_kinds.h"
-#include "webhooks/reach.h"
-#include "world/policy_notes.h"
+#include "webhooks/write_checks.h"
 
 namespace portcullis::server {
 namespace {
-
-std::string WarningOfMistake(const base::Error& mistake) {
-  return mistake.path + ": " + mistake.message + " (" + mistake.hint + ")";
-}
-
-void AddSelectorWarnings(const doc::Value& document, std::vector<std::string>& out) {
-  for (const base::Error& one : mistakes::FindSelectorsOnSubresources(document))
-    out.push_back(WarningOfMistake(one));
-}
 
 // Adds warnings about rules that rely on the requesting user, which a forged AdmissionReview could
 // fake.
@@ -38,7 +26,7 @@ void AddRequesterRisks(const doc::Value& policy, const schema::TypeTable& types,
   for (const analysis::Rule& rule : analysis::RulesOf(policy)) {
     for (const base::Error& one :
          mistakes::FindRequesterRisks(rule, granting.contains(rule.name), ignores_failures))
-      out.push_back(WarningOfMistake(one));
+      out.push_back(webhooks::DiagnosticLine(one));
   }
 }
 
@@ -81,13 +69,8 @@ std::vector<std::string> ExceptionWarnings(const input::Document& exception,
         "this PolicyException is ignored: its namespace is not in --exception-namespace (chart "
         "value exceptionNamespaces)"};
   }
-  std::vector<std::string> out;
-  for (const base::Error& note : world::PolicyNotes(exception))
-    out.push_back(note.path + ": " + note.message);
-  AddSelectorWarnings(exception.root, out);
   const policy::ExceptionUse use = settings.UseOf(exception);
-  for (std::string& warning : WrongKindsInException(exception.root, use, generation))
-    out.push_back(std::move(warning));
+  std::vector<std::string> out = WrongKindsInException(exception.root, use, generation);
   if (!use.is_tenants) return out;
   engine::PolicySetBuilder builder;
   const policy::LoadReport report = builder.Add(
@@ -107,47 +90,21 @@ std::vector<std::string> ExceptionWarnings(const input::Document& exception,
 
 }  // namespace
 
-std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generation& generation,
+std::vector<std::string> PolicyWarnings(const match::AdmissionRequest& request,
+                                        const Generation& generation,
                                         const PermissionSettings& settings) {
+  const doc::Value& policy = request.object;
   input::Document document;
   document.root = policy;
   document.api_version = policy.StringAt("apiVersion");
   document.kind = policy.StringAt("kind");
   if (document.kind == "PolicyException")
     return ExceptionWarnings(document, settings.exceptions, generation);
-  const schema::TypeTable& types = *generation.snapshot->types;
-  engine::PolicySetBuilder builder;
-  builder.Add({.value = policy, .span = {}, .types = &types, .replaced = {}},
-              policy::LoadMode::kWebhook);
-  const auto set = builder.Build(/*unbound_deny=*/false);
   std::vector<std::string> out = ExceptionsWithWrongKind(policy, settings.exceptions, generation);
-  AddSelectorWarnings(policy, out);
-  world::RuleChecker checker(types);
-  for (const engine::PolicySet::Member& member : set->families()) {
-    for (std::size_t i = 0; i < member.set->size(); ++i) {
-      for (const world::RuleChecker::Finding& finding : checker.Check(member.set->index_entry(i)))
-        out.push_back("spec.matchConstraints.resourceRules: " + finding.text +
-                      (finding.hint.empty() ? "" : " (" + finding.hint + ")"));
-    }
-  }
-  if (const auto gap = mistakes::FindUnseenDebugContainers(policy))
-    out.push_back(WarningOfMistake(*gap));
-  for (const base::Error& one : mistakes::FindTimesInNames(policy))
-    out.push_back(WarningOfMistake(one));
   if (!settings.tuning.authenticates_reviews)
-    AddRequesterRisks(policy, types, settings.ignores_failures, out);
-  if (const webhooks::WebhookTarget* target = generation.routing->target()) {
-    const webhooks::Installation installation{types, *target, generation.settings->filter(), true};
-    for (const base::Error& one : webhooks::ReachOf(policy, installation).unreachable)
-      out.push_back(one.message);
-  }
-  return out;
-}
-
-std::vector<std::string> EditWarnings(const doc::Value& before, const doc::Value& after) {
-  std::vector<std::string> out;
-  for (const base::Error& one : mistakes::FindValuesKeptByEdit(before, after))
-    out.push_back(WarningOfMistake(one));
+    AddRequesterRisks(policy, *generation.snapshot->types, settings.ignores_failures, out);
+  for (const base::Error& one : mistakes::FindValuesKeptByEdit(request.old_object, policy))
+    out.push_back(webhooks::DiagnosticLine(one));
   return out;
 }
 

@@ -7,21 +7,19 @@
 #include <string>
 #include <vector>
 
-#include "doc/value.h"
+#include "match/request.h"
 #include "server/generation.h"
 #include "server/permission_check.h"
 
 namespace portcullis::server {
 
-// Returns the warnings for a policy or an exception. They cover resources that do not exist, a rule
-// through which any client could gain access, and an exception that is outside the trusted
-// namespaces or breaks a policy's terms for self-service.
-std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generation& generation,
+// Returns the warnings for the write of a policy or an exception that `check` cannot give. They
+// cover a rule through which any client could gain access, generated random values that an update
+// does not change, and an exception that is outside the trusted namespaces, names the wrong kind or
+// breaks a policy's terms for self-service.
+std::vector<std::string> PolicyWarnings(const match::AdmissionRequest& request,
+                                        const Generation& generation,
                                         const PermissionSettings& settings);
-
-// Returns warnings about generated random values that this update of a policy does not change.
-// `before` is null for a new policy.
-std::vector<std::string> EditWarnings(const doc::Value& before, const doc::Value& after);
 
 }  // namespace portcullis::server
 

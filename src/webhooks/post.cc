@@ -213,7 +213,7 @@ base::Result<engine::Answer> Ask(const engine::Snapshot& snapshot, const Endpoin
     base::Result<engine::Answer> answer = kyverno->Answer(snapshot, *request, options, arena);
     if (kyverno->is_detailed() && posted.setup != nullptr && answer.ok() && answer->allowed &&
         !NeedsNoWriteCheck(*request))
-      posted.setup->CheckPolicy(request->object, *answer);
+      posted.setup->CheckPolicy(*request, *answer);
     if (!asks_policies && posted.setup != nullptr && answer.ok() && answer->allowed)
       posted.setup->Comment(*request, options, *answer);
     return answer;

@@ -34,7 +34,8 @@ class RequestSetup {
   // False: the request is exempt, and allowed without evaluation.
   virtual bool Prepare(const match::AdmissionRequest& request, engine::Options& options) = 0;
   // A valid policy is being written. May deny that, or add warnings.
-  virtual void CheckPolicy(const doc::Value& /*policy*/, engine::Answer& /*answer*/) {}
+  virtual void CheckPolicy(const match::AdmissionRequest& /*request*/, engine::Answer& /*answer*/) {
+  }
   // The request has its verdict, which these options gave. May add warnings.
   virtual void Comment(const match::AdmissionRequest& /*request*/,
                        const engine::Options& /*options*/, engine::Answer& /*answer*/) {}

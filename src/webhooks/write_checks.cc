@@ -87,16 +87,6 @@ base::ErrorList WebhookFieldErrors(const Value& object, base::Arena& arena) {
   return errors.list();
 }
 
-// Formats an error as a single line, because the API server drops a warning that has a control
-// character.
-std::string DiagnosticLine(const base::Error& error) {
-  std::string line = error.message.substr(0, error.message.find('\n'));
-  if (line.find(error.path) == std::string::npos) line = error.path + ": " + line;
-  if (!error.hint.empty()) line += " (" + error.hint + ")";
-  std::ranges::replace_if(line, [](unsigned char c) { return c < ' '; }, ' ');
-  return line;
-}
-
 std::vector<std::string> KyvernoWarnings(const Value& object, const policy::LoadReport& report,
                                          WriteEndpoint endpoint) {
   if (HasClassicGroup(object)) return report.warnings;
@@ -174,6 +164,14 @@ WriteReports LoadForWrite(const schema::TypeTable& types, const Value& object,
 }
 
 }  // namespace
+
+std::string DiagnosticLine(const base::Error& error) {
+  std::string line = error.message.substr(0, error.message.find('\n'));
+  if (line.find(error.path) == std::string::npos) line = error.path + ": " + line;
+  if (!error.hint.empty()) line += " (" + error.hint + ")";
+  std::ranges::replace_if(line, [](unsigned char c) { return c < ' '; }, ' ');
+  return line;
+}
 
 base::ErrorList WriteErrors(const schema::TypeTable& types, const Value& object,
                             const Value& replaced) {

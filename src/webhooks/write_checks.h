@@ -10,6 +10,7 @@
 // The functions are pure and thread-safe. The answer lives in `arena`.
 
 #include <cstdint>
+#include <string>
 
 #include "base/arena.h"
 #include "base/error.h"
@@ -28,6 +29,10 @@ enum class WriteEndpoint : std::uint8_t {
   // warnings give the field and hint of each error, and likely mistakes in a valid policy.
   kDetailed,
 };
+
+// Formats an error as a single line, because the API server drops a warning that has a control
+// character.
+std::string DiagnosticLine(const base::Error& error);
 
 // Returns true for a request that cannot introduce a new mistake: a deletion, a status update, or
 // an update of finalizers or of labels other than an exception's TTL.

@@ -28,10 +28,12 @@ def limited(name: str, memory: str) -> Object:
 
 
 class Mistakes(Scenario):
-    def correction(self, policy: Object, text: str, *others: Object) -> str:
-        """The last piece of code in the help of the only warning."""
+    def correction(self, policy: Object, text: str, *others: Object, is_refused: bool = False) -> str:
+        """The last piece of code in the help of the only warning, apart from one that says that the webhook refuses."""
         self.write("p.yaml", policy, *others)
-        self.cli("check --strict p.yaml", 1, text, "1 warning")
+        self.cli(
+            "check --strict p.yaml", 1, text, *(("2 warnings", "webhook refuses") if is_refused else ("1 warning",))
+        )
         hints = re.findall(r'"hint": *("(?:[^"\\]|\\.)*")', self.cli("check p.yaml -o json", 0))
         return re.findall("`([^`]*)`", json.loads(hints[0]))[-1]
 
@@ -98,7 +100,7 @@ class Mistakes(Scenario):
         self.correction(validating("p", f"request.operation == 'UPDATE' || {same}"), "is null")
         policy = validating("p", "variables.old == 'a'")
         policy["spec"]["variables"] = [{"name": "old", "expression": "oldObject.metadata.name"}]
-        self.correction(policy, "is null")
+        self.correction(policy, "is null", is_refused=True)
         policy["spec"]["matchConditions"] = [{"name": "update", "expression": "request.operation == 'UPDATE'"}]
         self.clean(policy)
 
@@ -128,7 +130,9 @@ class Mistakes(Scenario):
         self.write("p.yaml", mutating("ApplyConfiguration", source))
         self.cli("apply p.yaml -r r.yaml", 1, "use patchType JSONPatch")
         self.correction(
-            mutating("ApplyConfiguration", "Object{spec: Object.spec{nodeSelector: {'a': 'b'}}}"), "is atomic"
+            mutating("ApplyConfiguration", "Object{spec: Object.spec{nodeSelector: {'a': 'b'}}}"),
+            "is atomic",
+            is_refused=True,
         )
         self.clean(mutating("ApplyConfiguration", source, evaluation={"useServerSideApply": True}))
         self.clean(

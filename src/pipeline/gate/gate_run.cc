@@ -19,6 +19,7 @@
 #include "doc/path.h"
 #include "engine/policy_set.h"
 #include "input/source_names.h"
+#include "mistakes/exception_expiry.h"
 #include "pipeline/changes/assumed_namespace.h"
 #include "pipeline/changes/file_changes.h"
 #include "pipeline/changes/fix_plan.h"
@@ -31,7 +32,6 @@
 #include "pipeline/gate/pod_policies.h"
 #include "pipeline/gate/policy_selection.h"
 #include "pipeline/gate/result_maker.h"
-#include "pipeline/inputs/exception_expiry.h"
 #include "pipeline/inputs/pod_security.h"
 #include "pipeline/inputs/registry_notice.h"
 #include "pipeline/session/explainer.h"
@@ -134,7 +134,7 @@ class ApplyRun {
     summary_.resources += session_.resources();
     if (LiveCluster* cluster = session_.cluster()) {
       for (const world::PolicySource& source : session_.policies().all()) {
-        if (const auto warning = ExpiryWarning(source.document, RunTime(options_)))
+        if (const auto warning = mistakes::ExpiryWarning(source.document, RunTime(options_)))
           sink_.Warning(*warning);
       }
       for (const background::PolicyEntry& entry : cluster->view().catalog->policies()) {

@@ -1,4 +1,4 @@
-#include "pipeline/inputs/exception_expiry.h"
+#include "mistakes/exception_expiry.h"
 
 #include <string>
 
@@ -7,7 +7,7 @@
 #include "model/exception.h"
 #include "policy/kyverno/common/ttl.h"
 
-namespace portcullis::pipeline {
+namespace portcullis::mistakes {
 namespace {
 
 doc::Path PathOfTtlLabel() { return {"metadata", "labels", std::string(model::kTtlLabel)}; }
@@ -69,4 +69,4 @@ std::optional<base::Error> ExpiryWarning(const input::Document& exception, std::
   return warning;
 }
 
-}  // namespace portcullis::pipeline
+}  // namespace portcullis::mistakes

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_PIPELINE_INPUTS_EXCEPTION_EXPIRY_H_
-#define PORTCULLIS_PIPELINE_INPUTS_EXCEPTION_EXPIRY_H_
+#ifndef PORTCULLIS_MISTAKES_EXCEPTION_EXPIRY_H_
+#define PORTCULLIS_MISTAKES_EXCEPTION_EXPIRY_H_
 
 // Returns the warning that `check` and `scan` give if a PolicyException has expired, expires within
 // 14 days, or never expires because its TTL label is invalid. It has no side effects.
@@ -10,10 +10,10 @@
 #include "base/error.h"
 #include "input/document.h"
 
-namespace portcullis::pipeline {
+namespace portcullis::mistakes {
 
 std::optional<base::Error> ExpiryWarning(const input::Document& exception, std::int64_t now_ns);
 
-}  // namespace portcullis::pipeline
+}  // namespace portcullis::mistakes
 
-#endif  // PORTCULLIS_PIPELINE_INPUTS_EXCEPTION_EXPIRY_H_
+#endif  // PORTCULLIS_MISTAKES_EXCEPTION_EXPIRY_H_

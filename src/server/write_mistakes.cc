@@ -1,0 +1,191 @@
+#include "server/write_mistakes.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <iterator>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/count_text.h"
+#include "base/shorten.h"
+#include "base/thread_time.h"
+#include "controllers/loaded_state.h"
+#include "doc/accessors.h"
+#include "guide/error_help.h"
+#include "json/json.h"
+#include "mistakes/certain_failures.h"
+#include "mistakes/policy_check.h"
+#include "model/exception.h"
+#include "patch/merge_parts.h"
+#include "server/routing.h"
+#include "server/settings.h"
+#include "webhooks/post.h"
+#include "webhooks/write_checks.h"
+#include "world/policy_notes.h"
+
+namespace portcullis::server {
+namespace {
+
+// A search cannot be interrupted, and some take quadratic time, so a larger `spec` is not searched.
+constexpr std::size_t kLargestSearchedSpec = std::size_t{128} << 10;
+// If the warnings of a response have more characters than 4,096, the API server cuts each of them,
+// and drops the last. The rest of that room is for the line that says what was left out.
+constexpr std::size_t kRoomForWarnings = 3900;
+constexpr std::size_t kLongestMistake = 1000;
+
+input::Document DocumentOfObject(const doc::Value& object) {
+  input::Document document;
+  document.root = object;
+  document.api_version = object.StringAt("apiVersion");
+  document.kind = object.StringAt("kind");
+  document.role = input::RoleOf(document.api_version, document.kind);
+  return document;
+}
+
+// Returns the written document and the stored policies, except for those of other namespaces, which
+// the writer may not be allowed to read.
+world::PolicySources PoliciesBeside(const input::Document& written, const Generation& generation,
+                                    base::Arena& arena) {
+  world::PolicySources out;
+  out.Add(written, {}).loaded = true;
+  if (generation.for_controllers == nullptr) return out;
+  const std::string key = world::KeyOfPolicy(written);
+  for (const auto& [path, stored] : generation.for_controllers->policies) {
+    if (path.find("/policyexceptions/") != path.npos || !stored.error.empty()) continue;
+    const input::Document other =
+        DocumentOfObject(json::Parse(stored.object->text, arena).value_or(doc::Value::EmptyMap()));
+    const std::string_view ns = other.namespace_name();
+    if ((ns.empty() || ns == written.namespace_name()) && world::KeyOfPolicy(other) != key)
+      out.Add(other, {}).loaded = true;
+  }
+  return out;
+}
+
+// Loads the document as `check` does, and returns the warnings of that step. It leaves out the
+// notes that the validation of the write has already turned into warnings.
+base::ErrorList LoadAsFile(world::PolicySource& source, const schema::TypeTable& types,
+                           engine::PolicySetBuilder& builder) {
+  source.report = builder.Add({.value = source.document.root, .span = {}, .types = &types},
+                              policy::LoadMode::kStrict);
+  source.loaded = source.report.errors.empty();
+  base::ErrorList out = world::PolicyNotes(source.document);
+  for (const std::string& text : source.report.warnings)
+    out.emplace_back(base::ErrorCode::kInvalid, text);
+  for (const policy::LoadReport::Note& note : source.report.notes) {
+    if (!note.is_sure) out.push_back(note.error);
+  }
+  return out;
+}
+
+base::ErrorList UnknownResources(const engine::PolicySet& set, const schema::TypeTable& types) {
+  base::ErrorList out;
+  world::RuleChecker checker(types);
+  for (const engine::PolicySet::Member& member : set.families()) {
+    for (std::size_t i = 0; i < member.set->size(); ++i) {
+      for (world::RuleChecker::Finding& finding : checker.Check(member.set->index_entry(i))) {
+        out.emplace_back(base::ErrorCode::kNotFound, std::move(finding.text),
+                         "spec.matchConstraints.resourceRules")
+            .hint = std::move(finding.hint);
+      }
+    }
+  }
+  return out;
+}
+
+mistakes::CheckFindings MistakesOf(const doc::Value& policy, const Generation& generation,
+                                   std::chrono::nanoseconds cpu_time) {
+  const schema::TypeTable& types = *generation.snapshot->types;
+  world::PolicySource source;
+  source.document = DocumentOfObject(policy);
+  engine::PolicySetBuilder builder;
+  base::ErrorList of_load = LoadAsFile(source, types, builder);
+  const auto set = builder.Build(/*unbound_deny=*/false);
+
+  const webhooks::WebhookTarget no_target{};
+  const webhooks::WebhookTarget* target = generation.routing->target();
+  const webhooks::Installation installation{types, target != nullptr ? *target : no_target,
+                                            generation.settings->filter(), target != nullptr};
+  base::Arena arena;
+  std::optional<world::PolicySources> policies;
+  const std::uint64_t start = base::ThreadCpuTime();
+  mistakes::CheckFindings found{.warnings = {}, .notes = {}, .is_complete = false};
+  if (patch::JsonSize(doc::MapAt(policy, "spec"), kLargestSearchedSpec) <= kLargestSearchedSpec) {
+    found = mistakes::CheckPolicy(
+        source,
+        {.types = types,
+         .installation = &installation,
+         .policies = [&]() -> const world::PolicySources& {
+           return policies.emplace(PoliciesBeside(source.document, generation, arena));
+         },
+         .now_ns = generation.snapshot->providers.clock->NowNanoseconds(),
+         .may_continue =
+             [&] { return std::chrono::nanoseconds(base::ThreadCpuTime() - start) < cpu_time; }});
+  }
+  std::ranges::move(UnknownResources(*set, types), std::back_inserter(of_load));
+  found.warnings.insert(found.warnings.begin(), of_load.begin(), of_load.end());
+  return found;
+}
+
+// Returns the mistake as one line, without the excerpt of its expression.
+std::string LineOfMistake(base::Error mistake) {
+  std::size_t begin = 0;
+  if (const auto errors = guide::FindExpressionErrors(mistake.message, &begin); !errors.empty())
+    mistake.message = mistake.message.substr(0, begin) + std::string(errors.front().text);
+  return base::Shortened(webhooks::DiagnosticLine(mistake), kLongestMistake);
+}
+
+}  // namespace
+
+void RefuseCertainFailure(const match::AdmissionRequest& request, const Generation& generation,
+                          engine::Answer& answer, base::Arena& arena) {
+  const schema::TypeTable& types = *generation.snapshot->types;
+  const base::ErrorList failures = mistakes::FindCertainFailures(request.object, types);
+  if (failures.empty()) return;
+  if (request.old_object.is_map()) {
+    for (const base::Error& stored : mistakes::FindCertainFailures(request.old_object, types)) {
+      if (std::ranges::count(failures, stored.message, &base::Error::message) != 0) return;
+    }
+  }
+  answer.allowed = false;
+  answer.status.code = 400;
+  answer.status.has_details = false;
+  answer.status.message = base::JoinShortened(
+      arena, {failures.front().path, ": ", mistakes::DescribeCertainFailure(failures.front())});
+}
+
+void AddMistakes(const doc::Value& policy, const Generation& generation,
+                 std::chrono::nanoseconds cpu_time, engine::Answer& answer, base::Arena& arena) {
+  const mistakes::CheckFindings found = MistakesOf(policy, generation, cpu_time);
+  std::set<std::string> said(answer.warnings.begin(), answer.warnings.end());
+  std::size_t size = 0;
+  for (const std::string& warning : said) size += warning.size();
+  std::vector<std::string> lines;
+  std::size_t left_out = 0;
+  for (const base::Error& mistake : found.warnings) {
+    if (said.contains(mistake.message) ||
+        (!answer.allowed && answer.status.message.ends_with(mistake.message)))
+      continue;
+    std::string line = LineOfMistake(mistake);
+    if (!said.insert(line).second) continue;
+    if (size + line.size() > kRoomForWarnings) {
+      ++left_out;
+      continue;
+    }
+    size += line.size();
+    lines.push_back(std::move(line));
+  }
+  if (left_out != 0) {
+    lines.push_back(base::CountText(left_out, "more warning does", "more warnings do") +
+                    " not fit here; run `portcullis check` on the file");
+  }
+  if (!found.is_complete)
+    lines.emplace_back("this is too large to find all mistakes here; run `portcullis check` on it");
+  webhooks::AddWarnings(lines, answer, arena);
+}
+
+}  // namespace portcullis::server

@@ -1,0 +1,30 @@
+#ifndef PORTCULLIS_SERVER_WRITE_MISTAKES_H_
+#define PORTCULLIS_SERVER_WRITE_MISTAKES_H_
+
+// Tells whoever writes a valid policy or exception what `portcullis check` would say about it
+// (docs/reference/checking-files/check.md). The functions are thread-safe.
+
+#include <chrono>
+
+#include "base/arena.h"
+#include "doc/value.h"
+#include "engine/evaluate.h"
+#include "match/request.h"
+#include "server/generation.h"
+
+namespace portcullis::server {
+
+// Denies the write if the policy would deny every object that it matches because of an error. The
+// write stays allowed if the stored version has the same failure, so that it can be edited.
+void RefuseCertainFailure(const match::AdmissionRequest& request, const Generation& generation,
+                          engine::Answer& answer, base::Arena& arena);
+
+// Adds as many of the warnings as the API server passes on beside those that `answer` has, so call
+// it last. It starts no further search once it has used `cpu_time`. If anything is left out, the
+// last warning says so.
+void AddMistakes(const doc::Value& policy, const Generation& generation,
+                 std::chrono::nanoseconds cpu_time, engine::Answer& answer, base::Arena& arena);
+
+}  // namespace portcullis::server
+
+#endif  // PORTCULLIS_SERVER_WRITE_MISTAKES_H_
