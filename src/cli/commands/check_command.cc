@@ -1,11 +1,14 @@
 // `check`: what can be said about policies without a resource: errors of loading, the type check
 // that the API server writes to `status.typeChecking`, names that lead nowhere, unused variables.
 
+#include <algorithm>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "cli/commands/check_baseline.h"
 #include "cli/commands/check_report.h"
 #include "cli/commands/check_writes.h"
 #include "cli/commands/commands.h"
@@ -41,6 +44,8 @@ class CheckCheckRun {
         inputs_(OptionsOfCheck(), sink_, args.search) {}
 
   void Run(CheckedDocuments& checked) {
+    std::optional<CheckBaseline> baseline;
+    if (!args_.apply.baseline.empty()) baseline.emplace(args_, sink_, inputs_.reader());
     if (args_.static_manifests) {
       AddStaticManifests(args_.policies, inputs_, sink_);
       if (!args_.exceptions.empty()) inputs_.AddPolicies({}, args_.exceptions);
@@ -64,7 +69,8 @@ class CheckCheckRun {
       CheckPolicy(source);
     }
     const std::size_t unchecked = inputs_.record().Count(project::InputState::kUnchecked);
-    checked.unchecked += unchecked;
+    checked.unchecked += baseline ? std::min(unchecked, baseline->new_unchecked()) : unchecked;
+    if (baseline) baseline->Finish();
   }
 
  private:

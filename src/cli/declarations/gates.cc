@@ -125,12 +125,7 @@ void AddObjectOutputs(const FlagGroup& flags, Args& args) {
 void AddBaseline(Command& command, Args& args) {
   pipeline::ApplyOptions& apply = args.apply;
   const FlagGroup flags = command.Group(kProjectGroup);
-  flags
-      .AddInput("--baseline FILE", args,
-                MemberOf<&Options::apply, &pipeline::ApplyOptions::baseline>,
-                "file of known findings, unchecked inputs and warnings")
-      .Key("baseline", ConfigType::kPath, "File of known findings to suppress.");
-  flags.Add("--update-baseline", &apply.update_baseline, "record current problems in the baseline");
+  AddBaselineFile(flags, args);
   flags
       .Add("--allow-ignores", &apply.allow_ignores,
            "honour ignore comments and annotations in manifests")

@@ -51,8 +51,8 @@ void DeclareCheck(Command& program, Parsed& parsed) {
                     "a policy has an error, or invalid usage",
                     "there are no policies or exceptions"},
        .examples = {"portcullis check policies/", "portcullis check policies/ --strict -o github"},
-       .common = {"--crd", "--strict", "--kubernetes-version", "--render", "--exclude",
-                  "--output"}});
+       .common = {"--crd", "--strict", "--baseline", "--kubernetes-version", "--render",
+                  "--exclude", "--output"}});
   const FlagGroup flags = command.Group();
   flags.Add("policies", &args.policies,
             "files, directories, globs or - (default: from portcullis.yaml)");
@@ -60,6 +60,7 @@ void DeclareCheck(Command& program, Parsed& parsed) {
   AddExceptionTrust(flags, args);
   AddCrds(flags, args);
   flags.Add("--strict", &args.strict, "treat warnings as errors");
+  AddBaselineFile(flags, args);
   AddNow(flags, args, "time for the expiry of exceptions");
   flags.Add("--static-manifests", &args.static_manifests,
             "check each directory as an API server's staticManifestsDir");
@@ -72,9 +73,11 @@ void DeclareCheck(Command& program, Parsed& parsed) {
   command.finish = [&] {
     if (args.policies.empty()) {
       parsed.refused = "no policies given: pass files, directories, or - for standard input";
-    } else {
-      command.config = ConfigUse::kVersion;
+      return;
     }
+    command.config = ConfigUse::kVersion;
+    if (args.apply.update_baseline && args.apply.baseline.empty())
+      parsed.refused = "--update-baseline needs --baseline FILE";
   };
 }
 

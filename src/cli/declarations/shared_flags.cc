@@ -88,6 +88,16 @@ void AddExceptions(FlagGroup group, Args& args) {
       .Clonable();
 }
 
+void AddBaselineFile(FlagGroup group, Args& args) {
+  group
+      .AddInput("--baseline FILE", args,
+                MemberOf<&Options::apply, &pipeline::ApplyOptions::baseline>,
+                "file of known findings, unchecked inputs and warnings")
+      .Key("baseline", ConfigType::kPath, "File of known findings to suppress.");
+  group.Add("--update-baseline", &args.apply.update_baseline,
+            "record current problems in the baseline");
+}
+
 void AddUserInfo(FlagGroup group, Args& args) {
   group
       .AddInput("-u,--userinfo FILE", args, MemberOf<&Options::userinfo>,

@@ -47,6 +47,8 @@ void AddOutput(Command& command, Parsed& parsed,
 void AddKubernetesVersion(Command& command, Args& args, std::string_view group = kOptionsGroup);
 void AddCrds(FlagGroup group, Args& args);
 void AddExceptions(FlagGroup group, Args& args);
+// Adds --baseline and --update-baseline.
+void AddBaselineFile(FlagGroup group, Args& args);
 void AddUserInfo(FlagGroup group, Args& args);
 void AddSelfService(FlagGroup group, Args& args);
 // Adds --exception-namespace and --self-service-exceptions, which decide which PolicyExceptions

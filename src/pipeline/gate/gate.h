@@ -54,6 +54,8 @@ class Gate {
   // Returns true if the baseline accepts that this release (a Flux or Argo CD object) fails to
   // build.
   bool AddFailedRelease(const project::UncheckedInput& unchecked);
+  // Looks up an input that could not be checked in the baseline, without counting it.
+  baseline::Match ObserveUnchecked(const project::UncheckedInput& unchecked);
   // Returns true if the baseline accepts this error or warning. `object` may be null.
   bool Excuses(const input::Diagnostic& problem, const input::Document* object);
   // Returns true if the run looks for unchecked inputs of the class that a baseline entry calls
@@ -87,7 +89,6 @@ class Gate {
   project::UncheckedInput WithoutSecrets(project::UncheckedInput unchecked, baseline::Hiding hiding,
                                          base::Arena& arena);
   baseline::Match Observe(baseline::Observation observed, const baseline::OldIdentitiesAt& old);
-  baseline::Match ObserveUnchecked(const project::UncheckedInput& unchecked);
   // Warns about patches that name no kind. Call it after computing the identity of an input,
   // because that step finds these patches.
   void WarnOfUnknownTargets(std::string_view file);
