@@ -208,10 +208,15 @@ class Webhook(Server):
 
 
 def served():
+    # A rule about replicas without their subresource gets a warning, so that the answer has that field.
+    *_, policy = yaml.safe_load_all(pathlib.Path("policies/policies.yaml").read_text())
+    policy["spec"]["rules"][0]["validate"]["pattern"] = {"spec": {"replicas": 1}}
+    warned = work / "warned.txt"
+    warned.write_text(json.dumps(policy))
     with Webhook() as server:
         for path, file in [
             *((path, "manifests/pods.yaml") for path in POST),
-            *((path, "policies/policies.yaml") for path in POST_POLICY),
+            *((path, warned) for path in POST_POLICY),
         ]:
             status, body = ask(server, path, file)
             yield from fields(f"route POST {path} {status} ", json.loads(body)["response"] if status == 200 else body)

@@ -57,12 +57,10 @@ std::string HttpText(std::int64_t status, std::string_view body) {
   return std::to_string(status) + " " + std::string(body);
 }
 
-// Kyverno goes on to say that a classic kind will be removed, and Portcullis that it keeps running.
-std::string_view WithoutOutlook(std::string_view warning) {
-  constexpr std::string_view kWords = " is deprecated";
-  const std::size_t at = warning.find(kWords);
-  const bool is_about_kind = warning.starts_with("kyverno.io/") && at != std::string_view::npos;
-  return is_about_kind ? warning.substr(0, at + kWords.size()) : warning;
+// Kyverno warns that a classic kind will be removed. Portcullis keeps those kinds.
+bool IsAboutDeprecatedKind(std::string_view warning) {
+  return warning.starts_with("kyverno.io/") &&
+         warning.find(" is deprecated") != std::string_view::npos;
 }
 
 Outcome Expected(const Value& expect) {
@@ -76,7 +74,7 @@ Outcome Expected(const Value& expect) {
   for (const Value& warning : Items(expect, "warnings")) {
     // What Kyverno's own service accounts may do is no concern of policies.
     if (warning.as_string().find(" requires permissions ") != std::string_view::npos) continue;
-    out.warnings.emplace_back(WithoutOutlook(warning.as_string()));
+    if (!IsAboutDeprecatedKind(warning.as_string())) out.warnings.emplace_back(warning.as_string());
   }
   if (!At(expect, "patch").is_null()) {
     out.patched = At(expect, "patched");
@@ -226,7 +224,7 @@ Outcome ReadReply(const webhooks::Reply& reply, base::Arena& arena) {
   out.allowed = IsTrue(At(response, "allowed"));
   out.message = At(response, "status").StringAt("message");
   for (const Value& warning : Items(response, "warnings")) {
-    out.warnings.emplace_back(WithoutOutlook(warning.as_string()));
+    out.warnings.emplace_back(warning.as_string());
   }
   if (response.Find("patch") == nullptr) return out;
   const auto text = go::Base64Decode(response.StringAt("patch"));

@@ -230,7 +230,8 @@ base::ErrorList TestInputs::DeprecatedPolicies() {
   for (const world::PolicySource& source : inputs_.builder().policies().all()) {
     if (!source.loaded || !source.document.api_version.starts_with("kyverno.io/")) continue;
     std::vector<std::string> texts;
-    policy::kyverno::classic::AddDeprecations(source.document.root, texts);
+    policy::kyverno::classic::AddDeprecatedKind(source.document.root, texts);
+    policy::kyverno::classic::AddDeprecatedActions(source.document.root, texts);
     for (const std::string& text : texts)
       out.emplace_back(base::ErrorCode::kInvalid, text).span = source.document.Locate({});
   }

@@ -94,7 +94,7 @@
 - id: deprecation-warning
   about: The warning that you get when you write a classic policy
   peer: Kyverno warns that the kind will be removed
-  what: When you apply a classic policy, Portcullis's warning says that the policy keeps running, and mentions [`convert`](move-to-cel.md)
+  what: When you apply a classic policy or exception, Portcullis gives no warning about its kind
   reason: Portcullis keeps the classic kinds
   directions: [other-message]
 - id: unknown-kinds

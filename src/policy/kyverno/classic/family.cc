@@ -143,7 +143,7 @@ class ClassicLoader final : public FamilyLoader {
         report.params = out->policy->params;
       }
     }
-    if (mode != LoadMode::kStrict) AddDeprecations(object, report.warnings);
+    if (mode != LoadMode::kStrict) AddDeprecatedActions(object, report.warnings);
     if (errors.empty()) {
       report.stored = object;
       if (!exception && !entry) report.facts = FactsOf(object, arena);

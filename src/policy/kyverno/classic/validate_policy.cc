@@ -241,7 +241,7 @@ void ValidatePolicy(const Value& document, const Surroundings& surroundings, bas
   CheckComputedRules(policy, errors, warnings);
 }
 
-void AddDeprecations(const Value& document, std::vector<std::string>& warnings) {
+void AddDeprecatedKind(const Value& document, std::vector<std::string>& warnings) {
   constexpr std::pair<std::string_view, std::string_view> kReplacements[] = {
       {"ClusterPolicy",
        "ValidatingPolicy, MutatingPolicy, GeneratingPolicy or ImageValidatingPolicy"},
@@ -259,8 +259,11 @@ void AddDeprecations(const Value& document, std::vector<std::string>& warnings) 
     warnings.push_back(text + "rewrite it as " + std::string(replacement) +
                        " (policies.kyverno.io)");
   }
+}
+
+void AddDeprecatedActions(const Value& document, std::vector<std::string>& warnings) {
   const Value* spec = doc::Member(document, "spec");
-  if (spec != nullptr && kind.ends_with("Policy"))
+  if (spec != nullptr && document.StringAt("kind").ends_with("Policy"))
     WarnOfActions(model::DecodePolicy(*spec), warnings);
 }
 

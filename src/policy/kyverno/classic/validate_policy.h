@@ -51,9 +51,11 @@ void ValidateCleanup(const doc::Value& document, const Surroundings& surrounding
 // The same for a GlobalContextEntry. That it has one source is in the schema of the kind already.
 void ValidateGlobalEntry(const doc::Value& document, FieldErrors& errors);
 
-// What Kyverno's webhook says of every object of these kinds that is written, accepted or not: that
-// the kind is deprecated, and once more which names of actions are.
-void AddDeprecations(const doc::Value& document, std::vector<std::string>& warnings);
+// Adds the warning that Kyverno has deprecated the document's kind. Portcullis keeps these kinds,
+// so only `test --warnings-as-errors` asks for it.
+void AddDeprecatedKind(const doc::Value& document, std::vector<std::string>& warnings);
+// Adds the warnings about actions in lower case that Kyverno gives for each write, accepted or not.
+void AddDeprecatedActions(const doc::Value& document, std::vector<std::string>& warnings);
 
 // What Kyverno's webhook answers to an object with these errors. Requires some.
 Status RefusalOf(const FieldErrors& errors, base::Arena& arena);
