@@ -57,6 +57,12 @@ spec:
       type: integer
       jsonPath: .status.rulecount.verifyimages
       priority: 1
+    - name: Action
+      type: string
+      jsonPath: .spec['rules.*.validate.failureAction','rules.*.verifyImages.*.failureAction','validationFailureAction']
+    - name: Enforced rule
+      type: string
+      jsonPath: .spec.rules[?(@.validate.failureAction == "Enforce")].name
     - name: Message
       type: string
       jsonPath: .status.conditions[?(@.type == "Ready")].message
@@ -2770,6 +2776,12 @@ spec:
       type: integer
       jsonPath: .status.rulecount.verifyimages
       priority: 1
+    - name: Action
+      type: string
+      jsonPath: .spec['rules.*.validate.failureAction','rules.*.verifyImages.*.failureAction','validationFailureAction']
+    - name: Enforced rule
+      type: string
+      jsonPath: .spec.rules[?(@.validate.failureAction == "Enforce")].name
     - name: Message
       type: string
       jsonPath: .status.conditions[?(@.type == "Ready")].message
@@ -5400,6 +5412,12 @@ spec:
       type: integer
       jsonPath: .status.rulecount.verifyimages
       priority: 1
+    - name: Action
+      type: string
+      jsonPath: .spec['rules.*.validate.failureAction','rules.*.verifyImages.*.failureAction','validationFailureAction']
+    - name: Enforced rule
+      type: string
+      jsonPath: .spec.rules[?(@.validate.failureAction == "Enforce")].name
     - name: Message
       type: string
       jsonPath: .status.conditions[?(@.type == "Ready")].message
@@ -8113,6 +8131,12 @@ spec:
       type: integer
       jsonPath: .status.rulecount.verifyimages
       priority: 1
+    - name: Action
+      type: string
+      jsonPath: .spec['rules.*.validate.failureAction','rules.*.verifyImages.*.failureAction','validationFailureAction']
+    - name: Enforced rule
+      type: string
+      jsonPath: .spec.rules[?(@.validate.failureAction == "Enforce")].name
     - name: Message
       type: string
       jsonPath: .status.conditions[?(@.type == "Ready")].message
@@ -13470,6 +13494,9 @@ spec:
     - name: Age
       type: date
       jsonPath: .metadata.creationTimestamp
+    - name: TTL
+      type: string
+      jsonPath: .metadata.labels.cleanup\.kyverno\.io/ttl
     schema:
       openAPIV3Schema:
         type: object
@@ -13834,6 +13861,9 @@ spec:
     - name: Age
       type: date
       jsonPath: .metadata.creationTimestamp
+    - name: TTL
+      type: string
+      jsonPath: .metadata.labels.cleanup\.kyverno\.io/ttl
     schema:
       openAPIV3Schema:
         type: object
@@ -14585,6 +14615,9 @@ spec:
     - name: Ready
       type: string
       jsonPath: .status.conditionStatus.ready
+    - name: Action
+      type: string
+      jsonPath: .spec.validationActions
     - name: Message
       type: string
       jsonPath: .status.conditionStatus.message
@@ -14837,6 +14870,9 @@ spec:
     - name: Ready
       type: string
       jsonPath: .status.conditionStatus.ready
+    - name: Action
+      type: string
+      jsonPath: .spec.validationActions
     - name: Message
       type: string
       jsonPath: .status.conditionStatus.message
@@ -15089,6 +15125,9 @@ spec:
     - name: Ready
       type: string
       jsonPath: .status.conditionStatus.ready
+    - name: Action
+      type: string
+      jsonPath: .spec.validationActions
     - name: Message
       type: string
       jsonPath: .status.conditionStatus.message
@@ -15365,6 +15404,9 @@ spec:
     - name: Ready
       type: string
       jsonPath: .status.conditionStatus.ready
+    - name: Action
+      type: string
+      jsonPath: .spec.validationActions
     - name: Message
       type: string
       jsonPath: .status.conditionStatus.message
@@ -15617,6 +15659,9 @@ spec:
     - name: Ready
       type: string
       jsonPath: .status.conditionStatus.ready
+    - name: Action
+      type: string
+      jsonPath: .spec.validationActions
     - name: Message
       type: string
       jsonPath: .status.conditionStatus.message
@@ -19144,6 +19189,9 @@ spec:
     - name: Ready
       type: string
       jsonPath: .status.conditionStatus.ready
+    - name: Action
+      type: string
+      jsonPath: .spec.validationActions
     - name: Message
       type: string
       jsonPath: .status.conditionStatus.message
@@ -19617,6 +19665,9 @@ spec:
     - name: Ready
       type: string
       jsonPath: .status.conditionStatus.ready
+    - name: Action
+      type: string
+      jsonPath: .spec.validationActions
     - name: Message
       type: string
       jsonPath: .status.conditionStatus.message
@@ -20090,6 +20141,9 @@ spec:
     - name: Ready
       type: string
       jsonPath: .status.conditionStatus.ready
+    - name: Action
+      type: string
+      jsonPath: .spec.validationActions
     - name: Message
       type: string
       jsonPath: .status.conditionStatus.message
@@ -20587,6 +20641,9 @@ spec:
     - name: Ready
       type: string
       jsonPath: .status.conditionStatus.ready
+    - name: Action
+      type: string
+      jsonPath: .spec.validationActions
     - name: Message
       type: string
       jsonPath: .status.conditionStatus.message
@@ -21060,6 +21117,9 @@ spec:
     - name: Ready
       type: string
       jsonPath: .status.conditionStatus.ready
+    - name: Action
+      type: string
+      jsonPath: .spec.validationActions
     - name: Message
       type: string
       jsonPath: .status.conditionStatus.message
@@ -22425,6 +22485,12 @@ spec:
     - name: Age
       type: date
       jsonPath: .metadata.creationTimestamp
+    - name: Expires
+      type: string
+      jsonPath: .spec.expiresAt
+    - name: TTL
+      type: string
+      jsonPath: .metadata.labels.cleanup\.kyverno\.io/ttl
     schema:
       openAPIV3Schema:
         type: object
@@ -22504,6 +22570,12 @@ spec:
     - name: Age
       type: date
       jsonPath: .metadata.creationTimestamp
+    - name: Expires
+      type: string
+      jsonPath: .spec.expiresAt
+    - name: TTL
+      type: string
+      jsonPath: .metadata.labels.cleanup\.kyverno\.io/ttl
     schema:
       openAPIV3Schema:
         type: object
@@ -22583,6 +22655,12 @@ spec:
     - name: Age
       type: date
       jsonPath: .metadata.creationTimestamp
+    - name: Expires
+      type: string
+      jsonPath: .spec.expiresAt
+    - name: TTL
+      type: string
+      jsonPath: .metadata.labels.cleanup\.kyverno\.io/ttl
     schema:
       openAPIV3Schema:
         type: object

@@ -35,12 +35,23 @@ constexpr PrinterColumn kClassicColumns[] = {
     {"Mutate", "integer", ".status.rulecount.mutate", true},
     {"Generate", "integer", ".status.rulecount.generate", true},
     {"Verify images", "integer", ".status.rulecount.verifyimages", true},
+    // A column shows only the first value that its path finds, and a rule's action overrides the
+    // policy's. The next column tells if a later rule enforces.
+    {"Action", "string",
+     ".spec['rules.*.validate.failureAction','rules.*.verifyImages.*.failureAction',"
+     "'validationFailureAction']"},
+    {"Enforced rule", "string", R"(.spec.rules[?(@.validate.failureAction == "Enforce")].name)"},
     {"Message", "string", R"(.status.conditions[?(@.type == "Ready")].message)"},
 };
-constexpr PrinterColumn kCelColumns[] = {
+constexpr PrinterColumn kCelReadyColumn = {"Ready", "string", ".status.conditionStatus.ready"};
+constexpr PrinterColumn kCelMessageColumn = {"Message", "string", ".status.conditionStatus.message",
+                                             true};
+constexpr PrinterColumn kCelColumns[] = {kAgeColumn, kCelReadyColumn, kCelMessageColumn};
+constexpr PrinterColumn kValidatingColumns[] = {
     kAgeColumn,
-    {"Ready", "string", ".status.conditionStatus.ready"},
-    {"Message", "string", ".status.conditionStatus.message", true},
+    kCelReadyColumn,
+    {"Action", "string", ".spec.validationActions"},
+    kCelMessageColumn,
 };
 constexpr PrinterColumn kScheduleColumns[] = {{"Schedule", "string", ".spec.schedule"}, kAgeColumn};
 constexpr PrinterColumn kGlobalEntryColumns[] = {
@@ -48,7 +59,11 @@ constexpr PrinterColumn kGlobalEntryColumns[] = {
     {"Refresh interval", "string", ".spec.apiCall.refreshInterval"},
     {"Last refresh", "date", ".status.lastRefreshTime"},
 };
-constexpr PrinterColumn kExceptionColumns[] = {kAgeColumn};
+constexpr PrinterColumn kTtlColumn = {"TTL", "string",
+                                      R"(.metadata.labels.cleanup\.kyverno\.io/ttl)"};
+constexpr PrinterColumn kClassicExceptionColumns[] = {kAgeColumn, kTtlColumn};
+constexpr PrinterColumn kExceptionColumns[] = {
+    kAgeColumn, {"Expires", "string", ".spec.expiresAt"}, kTtlColumn};
 
 // A default that the CRDs declare for a field. The loaders assume the same values. Stored objects
 // need them for printer columns, and for policies and tools that read policies.
@@ -121,7 +136,7 @@ std::vector<CrdKind> ClassicCrdKinds() {
       {kApiGroup, "Policy", "pol", kClassicColumns, policy},
       {kApiGroup, "ClusterCleanupPolicy", "ccleanpol", kScheduleColumns, cleanup},
       {kApiGroup, "CleanupPolicy", "cleanpol", kScheduleColumns, cleanup},
-      {kApiGroup, "PolicyException", "polex", kExceptionColumns, exception},
+      {kApiGroup, "PolicyException", "polex", kClassicExceptionColumns, exception},
       {kApiGroup, "GlobalContextEntry", "gctxentry", kGlobalEntryColumns, entry},
   };
 }
@@ -139,10 +154,10 @@ std::vector<CrdKind> CelCrdKinds() {
     kind.versions.pop_back();  // the namespaced kinds were never served as v1alpha1
     out.push_back(kind);
   };
-  add("ValidatingPolicy", "vpol", kCelColumns, kValidatingPolicyFields);
+  add("ValidatingPolicy", "vpol", kValidatingColumns, kValidatingPolicyFields);
   add("MutatingPolicy", "mpol", kCelColumns, kMutatingPolicyFields);
   add("GeneratingPolicy", "gpol", kCelColumns, kGeneratingPolicyFields);
-  add("ImageValidatingPolicy", "ivpol", kCelColumns, kImageValidatingPolicyFields);
+  add("ImageValidatingPolicy", "ivpol", kValidatingColumns, kImageValidatingPolicyFields);
   add("DeletingPolicy", "dpol", kScheduleColumns, kDeletingPolicyFields);
   add("PolicyException", "", kExceptionColumns, kPolicyExceptionFields);
   return out;
