@@ -206,6 +206,7 @@ class Run {
     answer.audit_annotations = verdict_.audit_annotations;
     answer.rows = verdict_.rows;
     answer.produced = verdict_.produced;
+    answer.changes = verdict_.changes;
     answer.object = mutated_;
     answer.validation = validation_;
     answer.mutated = !doc::DataEqual(original_, mutated_);

@@ -142,6 +142,7 @@ struct Answer {
   std::span<const policy::PolicyInfo* const> unconverted = {};
   // Options::manifest already exists in a cluster, so `produced` applies even after a denial.
   bool is_existing = false;
+  std::span<const policy::ObjectChange> changes = {};  // with Options::rows
 };
 
 Answer Evaluate(const Snapshot& snapshot, const match::AdmissionRequest& request,

@@ -20,20 +20,18 @@ ExceptionUses::ExceptionUses(const engine::PolicySet& set, const ExceptionUses& 
       for (const std::string& key : member.set->info(i).exceptions) {
         const std::size_t group = ExceptionGroupOf(member.set->info(i));
         const auto known = before.by_group_[group].find(key);
-        by_group_[group].try_emplace(key, known != before.by_group_[group].end()
-                                              ? known->second
-                                              : std::make_shared<std::atomic<std::uint64_t>>());
+        by_group_[group].try_emplace(
+            key, known != before.by_group_[group].end() ? known->second : std::make_shared<Uses>());
       }
     }
   }
 }
 
-void ExceptionUses::Count(const policy::ResultRow& row) const {
-  for (const std::string_view key : row.used_exceptions) {
-    const Counts& counts = by_group_[ExceptionGroupOf(*row.policy)];
-    if (const auto count = counts.find(key); count != counts.end())
-      count->second->fetch_add(1, std::memory_order_relaxed);
-  }
+ExceptionUses::Uses* ExceptionUses::Find(const policy::PolicyInfo& policy,
+                                         std::string_view exception) const {
+  const Counts& counts = by_group_[ExceptionGroupOf(policy)];
+  const auto found = counts.find(exception);
+  return found == counts.end() ? nullptr : found->second.get();
 }
 
 void ExceptionUses::AddMetrics(telemetry::MetricsText& out) const {
@@ -41,12 +39,12 @@ void ExceptionUses::AddMetrics(telemetry::MetricsText& out) const {
             "Admission results in which a PolicyException exempted an object or a part of it, "
             "by group, namespace and exception.");
   for (std::size_t group = 0; group < by_group_.size(); ++group) {
-    for (const auto& [key, count] : by_group_[group]) {
+    for (const auto& [key, uses] : by_group_[group]) {
       const std::size_t name = key.find('/') + 1;
       out.Sample({{"group", kExceptionGroups[group]},
                   {"namespace", std::string_view(key).substr(0, name == 0 ? 0 : name - 1)},
                   {"exception", std::string_view(key).substr(name)}},
-                 static_cast<double>(count->load()));
+                 static_cast<double>(uses->count.load()));
     }
   }
 }

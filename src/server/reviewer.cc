@@ -17,6 +17,7 @@
 #include "base/shorten.h"
 #include "json/bounded.h"
 #include "lookup/outages.h"
+#include "server/policy_effects.h"
 #include "server/unconverted_triggers.h"
 
 namespace portcullis::server {
@@ -347,6 +348,7 @@ transport::HttpAnswer Reviewer::Conclude(const Attempt::Inputs& inputs, const At
                      ReportUndecided(*cause->policy, cause->why, reply, traceparent));
   }
   Count(inputs.generation, reply, traceparent);
+  if (reply.problem.empty()) NoteEffects(inputs, attempt, reply, thread_, traceparent);
   if (state_.kyverno_metrics && reply.problem.empty())
     state_.kyverno_metrics->CountCall(*inputs.generation.catalog, reply.request,
                                       inputs.endpoint.part() == engine::Part::kMutation,
@@ -432,7 +434,6 @@ void Reviewer::Count(const Generation& generation, const webhooks::Reply& reply,
       cell.outcomes[static_cast<std::size_t>(row.outcome)].Add();
       if (!row.exceptions.empty()) cell.excepted.Add();
     }
-    generation.exception_uses.Count(row);
     if (!Failed(row)) continue;
     const bool is_quiet = reply.answer.allowed && generation.unreported.contains(row.policy);
     if (!is_quiet) LogResult(reply, row, traceparent);

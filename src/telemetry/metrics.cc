@@ -152,6 +152,10 @@ void MetricsText::AddLoops(const std::vector<std::unique_ptr<LoopCounters>>& loo
   Single("portcullis_audit_failures_total", "counter",
          "Violations of Audit and Warn policies; each is logged.",
          sum([](const LoopCounters& loop) -> const Counter& { return loop.audit_failures; }));
+  Single("portcullis_log_lines_omitted_total", "counter",
+         "Log lines about a mutation or an exception that were left out, because that policy or "
+         "exception had too many.",
+         sum([](const LoopCounters& loop) -> const Counter& { return loop.omitted_lines; }));
 }
 
 void MetricsText::AddPolicies(const std::vector<std::shared_ptr<PolicyCounters>>& policies) {
@@ -171,6 +175,14 @@ void MetricsText::AddPolicies(const std::vector<std::shared_ptr<PolicyCounters>>
       const std::string_view outcome = policy::OutcomeName(static_cast<policy::Outcome>(i));
       Line("", policy->labels_ + "," + LabelText({{"result", outcome}}), count);
     }
+  }
+  Begin("portcullis_policy_denials_total", "counter",
+        "Requests that a policy denied, by kind, namespace and policy. Audits and dry runs do not "
+        "count.");
+  for (const auto& policy : policies) {
+    const double count =
+        sum(*policy, [](const Cell& cell) -> const Counter& { return cell.denials; });
+    if (count != 0) Line("", policy->labels_, count);
   }
   Begin("portcullis_policy_excepted_total", "counter",
         "Results that a PolicyException decided, by kind, namespace and policy.");

@@ -18,6 +18,7 @@
 
 #include "match/request.h"
 #include "policy/common/verdict.h"
+#include "telemetry/line_budget.h"
 
 namespace portcullis::telemetry {
 
@@ -72,6 +73,7 @@ struct alignas(64) LoopCounters {
   Counter connections;     // open now
   Counter accepted;        // connections so far
   Counter audit_failures;  // of policies that only audit
+  Counter omitted_lines;   // log lines that a LineBudget has refused
 
   Counter& refusal(Refusal why) { return refusals[static_cast<std::size_t>(why)]; }
 };
@@ -85,11 +87,14 @@ class PolicyCounters {
     Counter nanoseconds;  // spent on the policy
     Counter evaluations;  // that were timed
     Counter excepted;     // results that an exception has decided
+    Counter denials;      // requests that the policy has denied, except dry runs
   };
 
   PolicyCounters(const policy::PolicyInfo& policy, std::size_t loops);
 
   Cell& cell(std::size_t loop) { return cells_[loop]; }
+
+  LineBudget change_lines;  // limits the log lines about the policy's mutations
 
  private:
   friend class MetricsText;

@@ -118,6 +118,14 @@ struct ProducedObject {
   bool is_unchanged = false;
 };
 
+// One turn of a policy in which it replaced the object of the request. The two objects may be
+// equal, and a later step may undo the change.
+struct ObjectChange {
+  const PolicyInfo* policy = nullptr;
+  doc::Value before;
+  doc::Value after;
+};
+
 // What policies add to while one request is evaluated.
 //
 // The answer to a request is final with the first phase that refuses it: a cluster asks no further
@@ -130,6 +138,7 @@ struct Verdict {
         audit_annotations(base::ArenaAllocator<TextPair>(arena)),
         rows(base::ArenaAllocator<ResultRow>(arena)),
         produced(base::ArenaAllocator<ProducedObject>(arena)),
+        changes(base::ArenaAllocator<ObjectChange>(arena)),
         heard_(base::ArenaAllocator<Status>(arena)) {}
 
   bool want_rows = false;             // set by the caller before evaluation
@@ -139,7 +148,11 @@ struct Verdict {
   TextPairs audit_annotations;  // first writer of a key wins
   base::ArenaVector<ResultRow> rows;
   base::ArenaVector<ProducedObject> produced;
+  base::ArenaVector<ObjectChange> changes;  // filled only with `want_rows`
 
+  void NoteChange(const PolicyInfo& policy, const doc::Value& before, const doc::Value& after) {
+    if (want_rows && before.bits() != after.bits()) changes.push_back({&policy, before, after});
+  }
   // Keeps the first value of a key.
   void AddAuditAnnotation(std::string_view key, std::string_view value);
 

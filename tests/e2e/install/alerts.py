@@ -26,6 +26,7 @@ FAULTS = {
     "PortcullisBrokenPolicies": ("portcullis_broken_policies", "1+0x120"),
     "PortcullisUnreachablePolicies": ("portcullis_unreachable_policies", "1+0x120"),
     "PortcullisPolicyErrors": ('portcullis_policy_results_total.*"error"', "0+1x120"),
+    "PortcullisDenialsRising": ("portcullis_policy_denials_total", "0+1x80 80+30x40"),
     "PortcullisIdlePolicies": ("portcullis_idle_policies", "1+0x120"),
     "PortcullisCallsFailing": ("apiserver_admission_webhook_fail_open_count", "0+1x120"),
     "PortcullisCleanupFailing": ("portcullis_controller_policy_errors_total", "0+0x70 1+0x50"),
@@ -52,7 +53,7 @@ FAULTS = {
 # Every other metric must be read by an alert. These tell of no fault, or of one that an alert reads from another metric.
 WITHOUT_ALERT = """accepted_connections_total access_reviews_total admission_requests_total audit_failures_total build_info connections controller_queued
     controller_polled_resources controller_violations controller_writes_total exception_uses_total exempt_requests_total log_lines_dropped_total policies
-    controller_heartbeats_total dropped_reviews_total policy_duration_seconds policy_excepted_total policy_generation policy_load_seconds turned_away_connections_total""".split()
+    log_lines_omitted_total controller_heartbeats_total dropped_reviews_total policy_duration_seconds policy_excepted_total policy_generation policy_load_seconds turned_away_connections_total""".split()
 
 
 def fires_alone(healthy, alert, pattern, faulty):
@@ -122,6 +123,7 @@ def check_rules(replica):
         (name, "0")
         for name in (
             'portcullis_policy_results_total{kind="ClusterPolicy",policy="example",result="error"}',
+            'portcullis_policy_denials_total{kind="ClusterPolicy",policy="example"}',
             'portcullis_controller_policy_errors_total{kind="ClusterCleanupPolicy",policy="example"}',
             'apiserver_admission_webhook_fail_open_count{name="validate-ignore.portcullis.svc"}',
         )
@@ -140,6 +142,10 @@ def check_rules(replica):
             FAULTS[alert][0],
             "1+0x20 _x12 1+0x30 _x14 1+0x40",
         )
+    denials = FAULTS["PortcullisDenialsRising"][0]
+    cases["a policy's first denials are a rise"] = ("PortcullisDenialsRising", denials, "_x85 40+0x35")
+    cases["a steady stream of denials is none"] = (None, denials, "0+60x120")
+    cases["nor are a few denials"] = (None, denials, "0+0x80 0+1x40")
     for what, case in cases.items():
         test.write_text(json.dumps({"rule_files": [str(RULES)], "tests": [fires_alone(healthy, *case)]}))
         status, output, errors = run([promtool, "test", "rules", test])

@@ -9,6 +9,7 @@ import json
 import math
 import pathlib
 import sys
+import time
 
 sys.path[0] = str(pathlib.Path(__file__).resolve().parents[1])
 import stage
@@ -304,7 +305,13 @@ def dashboard(server):
     waiting.add('ALERTS{alertname="PortcullisPolicyErrors", policy="audit"}')  # so that this alert cannot begin later
     total = len(waiting)
 
+    seconds_with_denial = set()
+
     def all_have_data():
+        # Dry runs do not count as denials, and more than one denial a second would raise an alert.
+        if (second := int(time.monotonic())) not in seconds_with_denial:
+            seconds_with_denial.add(second)
+            cluster.create(config_map("denied", "shop", {"bad": ""}), dry=False)
         for name, labels in (
             ("free", {}),
             ("excused", {"bad": ""}),

@@ -395,8 +395,10 @@ bool ImageValidatingSet::Mutate(std::span<const std::uint32_t> candidates, int p
     ImageEvaluation out(context.arena);
     const PolicyCommon* rule = Applicable(policy, context, out.evaluation);
     if (rule == nullptr) continue;
+    const doc::Value before = context.request.object;
     ImageValidatingRun(static_cast<const ImageValidatingPolicy&>(*rule), context, record, out)
         .Pin();
+    verdict.NoteChange(policy.info, before, context.request.object);
     if (!out.evaluation.matched || pass != 0) continue;
     answer.Add(policy, out.evaluation);
     AddRow(policy, policy.info, out.evaluation, verdict);

@@ -38,6 +38,7 @@ void ApplyRepeatableRules(const Policy& policy, Context& variables, RequestConte
     if (changes && (apply(repeated) || std::ranges::any_of(repeated, is_oversized))) {
       variables.ReplaceObject(before);
     } else if (changes) {
+      verdict.NoteChange(policy.info, before, context.request.object);
       for (const RuleAnswer& answer : answers) {
         std::erase_if(verdict.rows, [&](const ResultRow& row) {
           return row.policy == &policy.info && row.rule == answer.rule->name;
@@ -66,6 +67,7 @@ void MutateAgain(std::span<const std::unique_ptr<Policy>> policies,
   };
   const doc::Value before = context.request.object;
   const auto rows = verdict.rows;
+  const std::size_t known_changes = verdict.changes.size();
   // A rule may read what a later one writes, so the object may need a few rounds to settle.
   constexpr int kMaxRounds = 4;
   for (int round = 0; round < kMaxRounds; ++round) {
@@ -73,6 +75,7 @@ void MutateAgain(std::span<const std::unique_ptr<Policy>> policies,
   }
   variables.ReplaceObject(before);
   verdict.rows.assign(rows.begin(), rows.end());
+  verdict.changes.resize(known_changes);
 }
 
 }  // namespace portcullis::policy::kyverno::classic

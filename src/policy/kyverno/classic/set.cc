@@ -161,7 +161,9 @@ bool ClassicSet::MutateFirst(std::span<const std::uint32_t> candidates, Context&
     if (!policy.admission && context.purpose == Purpose::kAdmission) continue;
     context.StartPolicy(policy.info);
     RuleAnswers answers{base::ArenaAllocator<RuleAnswer>(context.arena)};
+    const doc::Value before = context.request.object;
     PolicyRun(policy, variables, context).Evaluate(RuleKind::kMutate, answers);
+    verdict.NoteChange(policy.info, before, context.request.object);
     for (const RuleAnswer& answer : answers) {
       AddRow(policy, answer, policy.action, context.arena, verdict);
     }
@@ -179,8 +181,10 @@ void ClassicSet::VerifyImages(std::span<const std::uint32_t> candidates, int pas
     if (!policy.admission && context.purpose == Purpose::kAdmission) continue;
     context.StartPolicy(policy.info);
     RuleAnswers answers{base::ArenaAllocator<RuleAnswer>(context.arena)};
+    const doc::Value before = context.request.object;
     PolicyRun(policy, variables, context, Pass::kMutating)
         .Evaluate(RuleKind::kVerifyImages, answers);
+    verdict.NoteChange(policy.info, before, context.request.object);
     if (pass > 0) continue;  // it only pins; the validating phase checks every image
     for (const RuleAnswer& answer : answers) {
       const Action action = ActionOf(policy, *answer.rule, context);

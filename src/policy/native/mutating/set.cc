@@ -154,6 +154,7 @@ class Dispatcher {
     const doc::Value before = copy.object;
     if (!RunAll(tuple, copy)) return false;
     if (!doc::DataEqual(before, copy.object)) {
+      verdict_.NoteChange(policy.core.info, before, copy.object);
       state_.MarkPrevious();
       again_ = true;
     }
