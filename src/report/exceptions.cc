@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
+#include <map>
 #include <memory>
 #include <set>
 #include <span>
@@ -14,6 +15,7 @@
 #include <vector>
 
 #include "autogen/native.h"
+#include "autogen/skips.h"
 #include "base/count_text.h"
 #include "base/join.h"
 #include "doc/accessors.h"
@@ -121,6 +123,74 @@ std::string ContainerAt(std::string_view field, const Value& object) {
   return {};
 }
 
+// Returns the rules that a classic exception names. For a rule that autogen has made for a Pod
+// controller, they include the rules for the objects that the controller creates.
+std::vector<std::string> ExemptedRules(const Result& result, std::string_view kind) {
+  std::vector<std::string> rules = {std::string(result.rule)};
+  if (!result.rule.starts_with("autogen-") || ChildKinds(kind).empty()) return rules;
+  const bool is_cron = result.rule.starts_with("autogen-cronjob-");
+  const std::string pod_rule(
+      result.rule.substr(std::string_view(is_cron ? "autogen-cronjob-" : "autogen-").size()));
+  if (is_cron) rules.push_back("autogen-" + pod_rule);
+  rules.push_back(pod_rule);
+  return rules;
+}
+
+// Returns true if the exception for this result also matches the objects that `kind` creates.
+bool ExemptsChildren(const Result& result, std::string_view kind) {
+  return !result.info().type->has_rules || ExemptedRules(result, kind).size() > 1 ||
+         !CreatedKindOf(result).empty();
+}
+
+// What one exception exempts in objects of one kind.
+struct Exemption {
+  Exemption(const Result& result, std::string_view rule, std::string_view kind, std::string_view ns,
+            std::string_view container)
+      : controls(container.empty() ? FailedControls(result) : std::set<const ExceptedControl*>()) {
+    const policy::PolicyInfo& info = result.info();
+    for (const std::string_view part : std::initializer_list<std::string_view>{
+             info.kind, info.ns, info.name, info.type->has_rules ? rule : "", kind, ns, container})
+      subject.append(part).append("\n");
+  }
+
+  std::string subject;  // the policy, its rule, the kind, the namespace and the container
+  std::set<const ExceptedControl*> controls;  // It is empty if the whole rule is exempt.
+};
+
+// Remembers which objects the exceptions of Pod controllers cover beside the controllers
+// themselves.
+class CoveredChildren {
+ public:
+  void Add(const Result& result, const ResourceId& controller, std::string_view container) {
+    if (!ExemptsChildren(result, controller.kind)) return;
+    for (const std::string_view kind : ChildKinds(controller.kind)) {
+      for (const std::string& rule : ExemptedRules(result, controller.kind)) {
+        Exemption exemption(result, rule, kind, controller.ns, container);
+        controls_.emplace(exemption.subject + NamePrefixOf(controller),
+                          std::move(exemption.controls));
+      }
+    }
+  }
+
+  bool Covers(const Exemption& needed, std::string_view name) const {
+    std::string key = needed.subject;
+    for (const char c : name) {
+      key += c;
+      const auto [first, last] = controls_.equal_range(key);
+      if (std::any_of(first, last, [&](const auto& entry) {
+            return entry.second.empty() || (!needed.controls.empty() &&
+                                            std::ranges::includes(entry.second, needed.controls));
+          }))
+        return true;
+    }
+    return false;
+  }
+
+ private:
+  // The key is an Exemption::subject, followed by the prefix of the objects' names.
+  std::multimap<std::string, std::set<const ExceptedControl*>> controls_;
+};
+
 class ExceptionWriter final : public FileWriter {
  public:
   ExceptionWriter(const WriterOptions& options, std::int64_t ttl_ns, std::string ns,
@@ -185,11 +255,24 @@ class ExceptionWriter final : public FileWriter {
       exception.Add("spec", type->has_rules ? ClassicSpec(result, results.resource)
                                             : CelSpec(result, results.resource));
       const Value document = exception.Build(arena_);
-      Print("---\n" + (as_json_ ? JsonText(document) + "\n" : yaml::ToString(document)));
+      std::string text =
+          "---\n" + (as_json_ ? JsonText(document) + "\n" : yaml::ToString(document));
+      const ResourceId& resource = results.resource;
+      covered_.Add(result, resource, container);
+      if (autogen::HasController(results.judged) && !HasGeneratedName(resource)) {
+        owned_.push_back({{result, result.rule, resource.kind, resource.ns, container},
+                          resource.name,
+                          std::move(text)});
+      } else {
+        Print(text);
+      }
     }
   }
 
   void Finish(const Summary& summary) override {
+    for (const OwnedObject& owned : owned_) {
+      if (!covered_.Covers(owned.needed, owned.name)) Print(owned.exception);
+    }
     if (ns_.empty() && !written_.empty()) {
       std::fputs(
           "warning: the exceptions have no namespace, and a cluster reads them only in one that it "
@@ -224,6 +307,14 @@ class ExceptionWriter final : public FileWriter {
   }
 
  private:
+  // The exception for an object that has a controller waits until the end of the run, because the
+  // controller may come later.
+  struct OwnedObject {
+    Exemption needed;
+    std::string name;
+    std::string exception;
+  };
+
   std::string_view prefix() const { return for_containers_ ? model::kContainersPrefix : ""; }
   Value Map(std::string_view key, const Value& value) {
     Members map;
@@ -275,18 +366,13 @@ class ExceptionWriter final : public FileWriter {
 
   Value ClassicSpec(const Result& result, const ResourceId& resource) {
     const std::string_view kind = resource.kind;
-    std::vector<std::string_view> rules = {result.rule};
+    std::vector<std::string_view> rules;
+    for (const std::string& rule : ExemptedRules(result, kind))
+      rules.push_back(arena_.CopyString(rule));
     const std::string generated = NamePrefixOf(resource) + "*";
     std::vector<Value> filters = {
         Filter({&kind, 1}, HasGeneratedName(resource) ? generated : resource.name, resource.ns)};
-    if (result.rule.starts_with("autogen-") && !ChildKinds(kind).empty()) {
-      const bool is_cron = result.rule.starts_with("autogen-cronjob-");
-      const std::string_view pod_rule =
-          result.rule.substr(std::string_view(is_cron ? "autogen-cronjob-" : "autogen-").size());
-      if (is_cron) rules.push_back(arena_.Join({"autogen-", pod_rule}));
-      rules.push_back(pod_rule);
-    }
-    if (rules.size() > 1 || !CreatedKindOf(result).empty())
+    if (ExemptsChildren(result, kind))
       filters.push_back(Filter(ChildKinds(kind), generated, resource.ns));
     const policy::PolicyInfo& info = result.info();
     Members target;
@@ -335,6 +421,8 @@ class ExceptionWriter final : public FileWriter {
   base::Arena arena_;
   std::set<std::string> written_;
   std::set<std::string> names_;
+  CoveredChildren covered_;
+  std::vector<OwnedObject> owned_;
   std::size_t unsupported_ = 0;
   std::size_t not_deleted_ = 0;
   std::size_t outside_containers_ = 0;

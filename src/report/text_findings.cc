@@ -436,12 +436,15 @@ class TextWriter final : public FileWriter {
     return out;
   }
 
-  // What else the policies did: the object itself as YAML, unless it would be removed.
+  // Names an object that a policy has made, changed or would remove. A changed object follows as
+  // YAML, and with -v so does a generated one.
   std::string ProducedBlock(const ResourceResults& results, const Produced& produced) const {
     std::string out = std::string(kTextColumn, ' ') +
                       style_.Green(PrintableLine(ProducedText(produced))) + "  for " +
                       results.resource.ToString() + "\n";
-    if (produced.kind == policy::ProducedObject::Kind::kDeleted) return out;
+    using Kind = policy::ProducedObject::Kind;
+    if (produced.kind == Kind::kDeleted || (produced.kind == Kind::kGenerated && !options_.verbose))
+      return out;
     constexpr int kIndent = 12;
     return out + yaml::ToString(produced.object, {.sort_keys = false, .indent = kIndent});
   }

@@ -5,7 +5,7 @@ import re
 
 from limit_samples import placed
 from policy_samples import cel_exception, classic_exception, merging, with_spec
-from scenario import PINNED, Scenario, pod, validating
+from scenario import PINNED, Scenario, classic, pod, validating
 
 RUN = "apply p.yaml -r r.yaml -e e.yaml"
 
@@ -90,3 +90,13 @@ class Mutations(Scenario):
             self.write("p.yaml", merging("p", patch))
             self.write("r.yaml", written)
             self.cli("apply p.yaml -r r.yaml", 0, *(f'"{value}"' for value in keys.values()))
+
+
+class GeneratedObjects(Scenario):
+    def test_only_verbose_text_has_their_content(self):
+        made = {"apiVersion": "v1", "kind": "ConfigMap", "name": "notes", "namespace": "shop"}
+        self.write("p.yaml", classic("notes", generate=made | {"data": {"data": {"colour": "teal"}}}))
+        self.write("r.yaml", pod())
+        self.cli("apply p.yaml -r r.yaml", 0, "generated ConfigMap/shop/notes by notes", absent="teal")
+        self.cli("apply p.yaml -r r.yaml -v", 0, "generated ConfigMap/shop/notes by notes", "colour: teal")
+        self.cli("apply p.yaml -r r.yaml -o json", 0, "teal")
