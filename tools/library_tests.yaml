@@ -169,7 +169,7 @@ src/webhooks/write_checks.*:
 src/mistakes:
   tests: [cli/author_mistakes_test, cli/broken_expressions_test, cli/config_map_templates_test, cli/debug_containers_test, cli/followed_hints_test,
           cli/kyverno_1_20_test, cli/manual_test, cli/messages_test, cli/misleading_policies_test, cli/policy_repository_test, cli/remedies_test,
-          cli/subresource_selectors_test]
+          cli/subresource_selectors_test, cli/write_mistakes_test]
   slow: [cli/respelling_test]
 
 # Network
@@ -215,6 +215,12 @@ src/server:
   tests: [cli/client_ca_test, cli/compatibility_test, cli/no_verdict_test, cli/overload_test, cli/serve_test]
   slow: [ctest/chain, cli/faults_test, cli/growth_test, cli/large_objects_test, cli/server_images_test]
   e2e: [chaos, cold_start, fairness, guarantees, lifecycle]
+src/server/policy_effects.*:
+  tests: [cli/policy_effects_test]
+  e2e: [on_call]
+src/server/write_mistakes.*:
+  tests: [cli/write_mistakes_test]
+  e2e: [on_call]
 
 # Command line
 src/project:
@@ -244,6 +250,8 @@ src/project/render:
 src/testfile:
   tests: [cli/authoring_test, cli/expected_results_test, cli/gaps_test, cli/kyverno_parity_test, cli/manual_test, cli/policy_coverage_test, cli/test_test]
   slow: [recorded/cases, recorded/public/kyverno-golden/*]
+src/report/exceptions.cc:
+  tests: [cli/generated_exceptions_test]
 src/report/guard.cc:
   tests: [cli/safe_mutations_test]
 src/report:
@@ -308,7 +316,7 @@ src/cli/output:
 src/cli/commands:
   tests: [cli/autogen_test, cli/crds_test, cli/jmespath_test, cli/messages_test, cli/review_test, cli/why_test]
 src/cli/commands/check_*:
-  tests: [cli/author_mistakes_test, cli/ci_annotations_test, cli/input_paths_test, cli/policy_repository_test]
+  tests: [cli/author_mistakes_test, cli/check_baseline_test, cli/ci_annotations_test, cli/input_paths_test, cli/policy_repository_test]
 src/cli/commands/convert_*:
   tests: [cli/convert_files_test, cli/convert_repository_test]
   slow: [cli/convert_test, extra/convert_replace_test]
