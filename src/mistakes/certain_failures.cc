@@ -33,6 +33,8 @@ struct TypedField {
   std::string path = {};
   // False below the key of a map, where the API server does not look for atomic fields.
   bool refuses_atomics = false;
+  // True in a custom resource, whose CRD may get a new field together with the policy.
+  bool may_gain_fields = false;
 
   bool exists() const { return type.kind != TypeRef::Kind::kNothing; }
 
@@ -43,9 +45,10 @@ struct TypedField {
     const patch::Atom atom = patch::Resolve(type);
     if (!atom.is_map) return {};
     const schema::Field* field = atom.FindField(name);
+    if (field == nullptr && may_gain_fields) return {};
     return {field != nullptr ? TypeRef::Of(field->schema) : atom.map_element,
             path + (path.empty() ? "" : ".") + std::string(name),
-            refuses_atomics && field != nullptr};
+            refuses_atomics && field != nullptr, may_gain_fields};
   }
 };
 
@@ -77,7 +80,8 @@ std::string WhyNeverMerged(const cel::Ast& ast, cel::ExprId id, const TypedField
       (atom.is_map ? atom.atomic_map : atom.list == patch::ListRelation::kAtomic))
     return "it sets the atomic field `" + field.path + "`";
   if (node.kind == cel::ExprKind::kList && atom.is_list) {
-    const TypedField item{atom.list_element, field.path + "[]", field.refuses_atomics};
+    const TypedField item{atom.list_element, field.path + "[]", field.refuses_atomics,
+                          field.may_gain_fields};
     for (const cel::Child& part : parts) {
       std::string why = part.optional ? "" : WhyNeverMerged(ast, part.expr, item, true);
       if (!why.empty()) return why;
@@ -180,8 +184,10 @@ class FailingReads {
 };
 
 base::ErrorList FailuresOfMutations(const doc::Value& spec, const schema::Schema& object) {
-  const TypedField root{
-      TypeRef::Of(&object), {}, !doc::BoolAt(spec, {"evaluation", "useServerSideApply"})};
+  const TypedField root{TypeRef::Of(&object),
+                        {},
+                        !doc::BoolAt(spec, {"evaluation", "useServerSideApply"}),
+                        object.origin != schema::Origin::kBuiltin};
   base::ErrorList out;
   const auto mutations = doc::Items(spec, "mutations");
   for (std::size_t i = 0; i < mutations.size(); ++i) {
@@ -260,7 +266,8 @@ base::ErrorList FindCertainFailures(const doc::Value& policy, const schema::Type
     const schema::ClusterSchema of_cluster =
         schema::FindClusterSchema(kind->schema, {kind->group, kind->version}, kind->kind);
     const schema::Schema* object = of_cluster.root ? of_cluster.root.get() : kind->schema;
-    if (object == nullptr || !of_cluster.problem.empty() ||
+    // The server's copy of an OpenAPI document may be out of date.
+    if (object == nullptr || of_cluster.is_published || !of_cluster.problem.empty() ||
         (object->origin == schema::Origin::kBuiltin && schema::IsTargetNewer()))
       return {};
     const base::ErrorList failures =

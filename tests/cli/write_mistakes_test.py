@@ -156,6 +156,22 @@ def test_a_stored_failure_can_be_edited(server):
         assert not write(server, mutates(POOL), old)["allowed"]
 
 
+def test_a_crd_may_gain_a_field():
+    parts = {"type": "array", "items": {"type": "string"}}
+    schema = {"openAPIV3Schema": {"type": "object", "properties": {"parts": parts}}}
+    spec = {
+        "group": "example.com",
+        "scope": "Cluster",
+        "names": {"kind": "Widget", "plural": "widgets"},
+        "versions": [{"name": "v1", "served": True, "storage": True, "schema": schema}],
+    }
+    crd = obj("apiextensions.k8s.io/v1", "CustomResourceDefinition", "widgets.example.com", spec=spec)
+    widgets = matching("widgets", group="example.com")
+    with Server("widgets", {"crd": json.dumps(crd), "p": json.dumps(validating("p", "true"))}) as running:
+        assert not write(running, mutates("Object{parts: ['a']}", matchConstraints=widgets))["allowed"]
+        assert write(running, mutates("Object{spares: ['a']}", matchConstraints=widgets))["allowed"]
+
+
 def test_nothing_is_refused_while_errors_are_ignored():
     with Server("ignores", {"p": json.dumps(validating("p", "true"))}, "--ignore-failures") as lenient:
         assert write(lenient, mutates(POOL))["allowed"]
