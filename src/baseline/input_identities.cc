@@ -233,7 +233,8 @@ Identity IdentityOfError(const base::Error& error, const input::Document* object
 
 const input::Document* WarningObserver::ObjectAt(const base::SourceSpan& place) {
   if (place.line == 0 || !project::IsFile(place.file)) return nullptr;
-  if (std::exchange(parsed_, place.file) != place.file) {
+  if (parsed_ != place.file) {
+    parsed_ = place.file;
     objects_.clear();
     arena_.Reset();
     input::DocumentStream stream({{.path = place.file, .may_repeat_keys = true}},

@@ -33,6 +33,12 @@ class Exceptions(Scenario):
         super().setUp()
         self.write("r.yaml", placed("shop", pod(image="app:latest")))
 
+    def test_a_baseline_records_the_file_of_each_unused_exception(self):
+        self.write("p.yaml", PINNED)
+        self.write("policies/unused-exceptions.yaml", *(of_classic_team(f"team-{number}") for number in range(10)))
+        self.cli("apply p.yaml policies -r r.yaml --baseline known.yaml --update-baseline", 0)
+        self.assertEqual(self.read("known.yaml").count("path: policies/unused-exceptions.yaml"), 10)
+
     def test_more_than_three_that_do_not_match_are_counted(self):
         cel = validating("p", "object.spec.containers.all(c, c.image == 'app:1')")
         for policy, make in (cel, of_cel_team), (PINNED, of_classic_team):
