@@ -156,6 +156,11 @@ base::SourceSpan Document::LocateField(std::string_view path) const {
   return Locate(steps.ok() ? doc::PathView(*steps) : doc::PathView());
 }
 
+bool IsEncrypted(const doc::Value& object) {
+  const doc::Value* sops = object.is_map() ? object.Find("sops") : nullptr;
+  return sops != nullptr && sops->is_map() && sops->Find("mac") != nullptr;
+}
+
 bool ScanHead(std::string_view text, std::string_view* api_version, std::string_view* kind) {
   int kinds = 0;
   int versions = 0;

@@ -71,6 +71,8 @@ struct Document {
   std::string_view api_version;
   std::string_view kind;
   DocumentRole role = DocumentRole::kResource;
+  // True if SOPS has encrypted the object, or a List around it. An edit would break the MAC.
+  bool is_in_encrypted_text = false;
 
   std::string_view name() const;
   std::string_view namespace_name() const;
@@ -86,6 +88,10 @@ struct Document {
   // As Locate for a path as it is written in findings; one that is no path is the object itself.
   base::SourceSpan LocateField(std::string_view path) const;
 };
+
+// Whether SOPS has encrypted values of the manifest where they stand. A cluster gets it without
+// them, and without the member `sops`.
+bool IsEncrypted(const doc::Value& object);
 
 // `apiVersion` and `kind` of a block-style YAML text without parsing it; false if they are not
 // plainly there or the text may hold several objects.

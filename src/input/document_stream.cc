@@ -147,6 +147,7 @@ bool DocumentStream::NextItem(Document* out) {
       continue;
     }
     *out = base_;
+    out->is_in_encrypted_text = list.is_in_encrypted_text;
     out->prefix = list.prefix;
     out->prefix.emplace_back(static_cast<std::int64_t>(list.next));
     out->place = doc::FindPlace(list.items, 0, {&out->prefix.back(), 1}).value;
@@ -176,6 +177,7 @@ bool DocumentStream::NextItem(Document* out) {
 
 // Fills in what a document says about itself; false if it is none to hand out.
 bool DocumentStream::Accept(Document* document) {
+  if (IsEncrypted(document->root)) document->is_in_encrypted_text = true;
   if (shape_ != Shape::kValues) {
     if (document->root.is_list() && document->prefix.empty()) {
       OpenItems(*document);
@@ -214,6 +216,7 @@ bool DocumentStream::Accept(Document* document) {
 
 void DocumentStream::OpenItems(const Document& document) {
   OpenList list;
+  list.is_in_encrypted_text = document.is_in_encrypted_text;
   list.prefix = document.prefix;
   list.items = document.root;
   if (document.root.is_map()) {

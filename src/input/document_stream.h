@@ -141,6 +141,7 @@ class DocumentStream {
     doc::Path prefix;
     std::string item_api_version;  // for items that do not name their own type
     std::string item_kind;
+    bool is_in_encrypted_text = false;
   };
 
   // What reading at the front of the window led to.

@@ -303,17 +303,6 @@ ChangedObjectCheck CheckChangedObject(const Value& object, const schema::TypeTab
   return out;
 }
 
-bool IsEncrypted(const Value& object) {
-  const Value* sops = object.is_map() ? object.Find("sops") : nullptr;
-  return sops != nullptr && sops->is_map() && sops->Find("mac") != nullptr;
-}
-
-bool IsInEncryptedText(const input::Document& document) {
-  return IsEncrypted(document.root) ||
-         (!document.prefix.empty() &&
-          document.source.text().find("ENC[AES256_GCM,") != std::string_view::npos);
-}
-
 bool CheckObject(const input::Document& document, const engine::Snapshot& snapshot,
                  input::Diagnostics& out) {
   const schema::TypeTable& types = *snapshot.types;
@@ -339,7 +328,7 @@ bool CheckObject(const input::Document& document, const engine::Snapshot& snapsh
   }
   CheckKeys(document, out);
   if (usable) CheckTimeToLive(document, snapshot.providers.clock, out);
-  if (usable && kind != nullptr && kind->schema != nullptr && !IsEncrypted(document.root)) {
+  if (usable && kind != nullptr && kind->schema != nullptr && !input::IsEncrypted(document.root)) {
     usable = CheckDecodes(document, *kind, out);
   }
   return usable;

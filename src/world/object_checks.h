@@ -26,12 +26,6 @@ bool CheckObject(const input::Document& document, const engine::Snapshot& snapsh
 void CheckPodMembers(const input::Document& document, const schema::TypeTable& types,
                      input::Diagnostics& out);
 
-// Whether SOPS has encrypted values of the manifest where they stand. A cluster gets it without
-// them, and without the member `sops`.
-bool IsEncrypted(const doc::Value& object);
-// Also true for the items of an encrypted List. Editing such a text breaks its MAC.
-bool IsInEncryptedText(const input::Document& document);
-
 // The same for a payload: a misspelt member of a request that a proxy asks about, which no policy
 // sees. Always usable.
 void CheckPayload(const input::Document& document, policy::DocumentForm form,

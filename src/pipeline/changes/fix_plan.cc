@@ -144,7 +144,7 @@ std::optional<ManifestResult> PlanFix(Session& session, const input::Document& d
     sink.Add(error, severity);
     return std::nullopt;
   };
-  if (world::IsInEncryptedText(document)) {
+  if (document.is_in_encrypted_text) {
     return report(input::Severity::kWarning,
                   "the file is encrypted with SOPS, and any edit would break its MAC",
                   "make the change with `sops edit`");

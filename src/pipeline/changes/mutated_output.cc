@@ -20,7 +20,6 @@
 #include "json/json.h"
 #include "project/graph/build.h"
 #include "project/system/paths.h"
-#include "world/object_checks.h"
 #include "yaml/text_edits.h"
 #include "yaml/yaml.h"
 
@@ -325,7 +324,7 @@ base::Result<void> MutatedOutput::Add(std::string_view name, std::string_view su
   }
   std::string text;
   if (document != nullptr && IsReplaced(*document)) {
-    if (world::IsInEncryptedText(*document))
+    if (document->is_in_encrypted_text)
       return GiveUp(base::OutputError(path_, "not written: the file is encrypted with SOPS"));
     text = ChangedText(*document, object);
     if (text.empty() && !loses_comments_ && HasComments(*document)) {

@@ -89,7 +89,7 @@ project::SearchOptions SearchOf(const Options& options, bool reads_as_version_2)
 // Shows warnings of the API server (`unknown field "spec.foo"`) with their places.
 void ReportServerWarnings(const input::Document& document, const std::vector<std::string>& texts,
                           DiagnosticSink& sink) {
-  if (world::IsEncrypted(document.root)) return;  // a cluster gets another object
+  if (input::IsEncrypted(document.root)) return;  // a cluster gets another object
   std::vector<doc::Path> paths;
   std::vector<std::string> places;  // as the texts write them
   for (const std::string& text : texts) {

@@ -74,7 +74,7 @@ bool DependsOn(const FieldError& error, const project::UnknownField& field,
 
 void DropUncertainErrors(const ManifestFindings& findings, validation::Result& result,
                          base::Arena& arena) {
-  if (!world::IsEncrypted(findings.document.root) && findings.unknown.empty()) return;
+  if (!input::IsEncrypted(findings.document.root) && findings.unknown.empty()) return;
   base::ArenaVector<FieldError> kept{base::ArenaAllocator<FieldError>(arena)};
   for (const FieldError& error : result.errors) {
     if (!IsUncertain(error, findings.document, findings.unknown, result.errors))
@@ -147,7 +147,7 @@ const policy::PolicyInfo& ValidationPolicy() {
 
 bool IsUncertain(const FieldError& error, const input::Document& document,
                  std::span<const project::UnknownField> unknown, std::span<const FieldError> all) {
-  if (world::IsEncrypted(document.root) && (!error.source.starts_with("metadata") ||
+  if (input::IsEncrypted(document.root) && (!error.source.starts_with("metadata") ||
                                             error.message.find("ENC[") != std::string_view::npos))
     return true;
   return std::ranges::any_of(
@@ -213,7 +213,7 @@ void AddValidationRows(const Options& options, const ManifestFindings& findings,
   });
   std::erase_if(findings.server_warnings, [&](std::string_view text) {
     constexpr std::string_view kUnknown = "unknown field \"";
-    if (!text.starts_with(kUnknown) || world::IsEncrypted(document.root)) return false;
+    if (!text.starts_with(kUnknown) || input::IsEncrypted(document.root)) return false;
     add(policy::Outcome::kFail, text,
         text.substr(kUnknown.size(), text.size() - kUnknown.size() - 1),
         ValidationError::kUnknownField);
@@ -319,7 +319,7 @@ std::optional<project::Gap> ValidationNotes::AddGap(const input::Document& docum
     return std::nullopt;
   const auto [gap, reason] =
       reached == RulesApplied::kNone      ? std::pair(Gap::kSchema, "no schema for ")
-      : world::IsEncrypted(document.root) ? std::pair(Gap::kEncrypted, "encrypted ")
+      : input::IsEncrypted(document.root) ? std::pair(Gap::kEncrypted, "encrypted ")
                                           : std::pair(Gap::kRules, "not all rules are known for ");
   // Unknown Flux variables are recorded separately, and only if a check may read them.
   if (gap == Gap::kRules && has_unknown_values) return std::nullopt;
