@@ -304,7 +304,7 @@ src/pipeline/inputs:
   tests: [cli/context_test, cli/exception_expiry_test, cli/input_paths_test, cli/validate_kinds_test, cli/validate_repository_test]
   slow: [extra/input_accounting_test]
 src/pipeline/session:
-  tests: [cli/exceptions_test, cli/generated_limits_test, cli/predicted_pods_test, cli/rollouts_test, cli/stored_test, cli/validate_*, cli/why_test,
+  tests: [cli/exceptions_test, cli/generated_limits_test, cli/predicted_pods_test, cli/progress_test, cli/rollouts_test, cli/stored_test, cli/validate_*, cli/why_test,
           extra/environments_test]
   slow: [cli/explanations_test, extra/deployed_objects_test, extra/unchecked_inputs_test]
   e2e: [next_pods, rollouts]

@@ -9,6 +9,7 @@
 #include <string>
 
 #include <algorithm>
+#include "base/progress_counter.h"
 #include "base/read_files.h"
 #include "cli/args/parser.h"
 #include "cli/commands/commands.h"
@@ -96,7 +97,11 @@ int Main(int argc, char** argv) {
   std::signal(SIGCHLD, SIG_DFL);
   base::RememberReadFiles(true);
   Args args = ParseArgs(argc, argv, DeclareProgram);
-  if (args.run == RunServe) base::RememberReadFiles(false);
+  if (args.run == RunServe) {
+    base::RememberReadFiles(false);
+  } else {
+    base::ProgressCounter::EnableOnTerminal();
+  }
   if (args.kubernetes != 0) schema::TargetVersion(args.kubernetes);
   // A gate also puts them into its reports.
   if (!args.evaluation.has_gate) {

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/arena.h"
+#include "base/progress_counter.h"
 #include "doc/value.h"
 #include "report/results.h"
 
@@ -114,7 +115,7 @@ class FileWriter : public Writer {
  protected:
   explicit FileWriter(const WriterOptions& options)
       : out_(options.out != nullptr ? options.out : stdout) {}
-  void Print(std::string_view text) const { std::fwrite(text.data(), 1, text.size(), out_); }
+  void Print(std::string_view text) const { base::WriteBesideCounter(text, out_); }
   std::FILE* out() const { return out_; }
 
  private:

@@ -7,6 +7,7 @@
 
 #include "base/hash.h"
 #include "base/platform.h"
+#include "base/progress_counter.h"
 #include "base/text.h"
 #include "json/json.h"
 
@@ -256,8 +257,7 @@ std::string PrintableLine(std::string_view text) { return EscapeActive(text, tru
 std::string TerminalText(std::string_view text) { return EscapeActive(text, false, "\x1b["); }
 
 void PrintText(std::string_view text, std::FILE* stream) {
-  const std::string shown = TerminalText(text);
-  std::fwrite(shown.data(), 1, shown.size(), stream);
+  base::WriteBesideCounter(TerminalText(text), stream);
 }
 
 void PrintLine(std::string_view line, std::FILE* stream) {

@@ -112,6 +112,7 @@ class Search {
     const std::size_t attempts = pools_.empty() ? 0 : 3 * options_.max_objects;
     for (std::size_t i = 0; i < attempts && !IsDone(); ++i) {
       Step(NextPool());
+      if (options_.on_attempt) options_.on_attempt();
     }
     return Finish();
   }

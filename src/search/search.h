@@ -48,6 +48,8 @@ struct Options {
   doc::Value user_info;
   // Returns true for a difference that the caller already knows of. The search then ignores it.
   std::function<bool(const Counterexample&)> is_expected;
+  // If this is set, it is called after each attempt to find a counterexample.
+  std::function<void()> on_attempt;
 };
 
 struct Counterexample {

@@ -37,8 +37,7 @@ pipeline::Console ConsoleOf(const Args& args) {
   return {.problems = stderr,
           .progress = stderr,
           .results = stdout,
-          .color = UseColor(args, STDERR_FILENO),
-          .shows_counter = isatty(STDERR_FILENO) == 1 && isatty(STDOUT_FILENO) == 0};
+          .color = UseColor(args, STDERR_FILENO)};
 }
 
 std::size_t TerminalWidth(int descriptor) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/count_text.h"
+#include "base/progress_counter.h"
 #include "base/read_files.h"
 #include "base/shorten.h"
 #include "cli/args/settings.h"
@@ -182,6 +183,8 @@ search::Result SearchEnvironment(DiffSide& before, DiffSide& after, base::Arena&
       options.manifests.push_back(doc::DeepCopy(arena, manifest));
     });
   }
+  base::ProgressCounter progress("attempts");
+  options.on_attempt = [&progress] { progress.Step(); };
   search::Result result =
       search::FindDifferences(SearchSideOf(before), SearchSideOf(after), options, arena);
   for (const std::string& gap : result.gaps)

@@ -107,8 +107,7 @@ DiffSide::DiffSide(Args args, const DiffInputs& inputs, report::Writer& problems
       inputs_(inputs),
       results_(results),
       secrets_(!args_.show_secrets),
-      sink_(&problems, {.progress = stderr, .shows_counter = ConsoleOf(args_).shows_counter},
-            &secrets_),
+      sink_(&problems, {.progress = stderr}, &secrets_),
       session_(args_, sink_),
       is_old_(old_results == nullptr) {
   // This keeps the session from adding default values to mutated objects.

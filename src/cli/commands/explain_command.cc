@@ -116,7 +116,7 @@ class ExplainRun {
   }
 
   void Print(const std::string& text) {
-    if (printed_) std::fputc('\n', stdout);
+    if (printed_) report::PrintText("\n", stdout);
     printed_ = true;
     report::PrintText(text, stdout);
   }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "apiserver/complete.h"
+#include "base/progress_counter.h"
 #include "cli/commands/commands.h"
 #include "doc/edit.h"
 #include "go/text.h"
@@ -260,7 +261,7 @@ class ReviewRun {
       text += '\n';
     }
     printed_ = true;
-    std::fwrite(text.data(), 1, text.size(), stdout);
+    base::WriteBesideCounter(text, stdout);
   }
 
   const Args& args_;

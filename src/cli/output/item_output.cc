@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/progress_counter.h"
 #include "doc/edit.h"
 #include "report/output.h"
 #include "yaml/yaml.h"
@@ -14,7 +15,8 @@ namespace portcullis::cli {
 
 ItemOutput::ItemOutput(std::string format, const std::string& schema, const std::string& list)
     : format_(std::move(format)) {
-  if (format_ == "json") std::printf(R"({"schema": "%s", "%s": [)", schema.c_str(), list.c_str());
+  if (format_ == "json")
+    base::WriteBesideCounter(R"({"schema": ")" + schema + R"(", ")" + list + R"(": [)", stdout);
   if (format_ == "yaml") std::printf("schema: %s\n%s:\n", schema.c_str(), list.c_str());
 }
 
@@ -22,7 +24,7 @@ void ItemOutput::Add(const std::string& text, const doc::Value& fields) {
   const std::string out = format_ == "json" ? (size_ == 0 ? "\n" : ",\n") + report::JsonText(fields)
                           : format_ == "yaml" ? yaml::ToString(doc::Value::List({&fields, 1}))
                                               : report::PrintableText(text);
-  std::fwrite(out.data(), 1, out.size(), stdout);
+  base::WriteBesideCounter(out, stdout);
   ++size_;
 }
 

@@ -16,18 +16,12 @@ struct Console {
   std::FILE* progress = nullptr;  // explanations, counts and the log of the Kubernetes client
   std::FILE* results = nullptr;   // only flushed, so that a terminal shows all streams in order
   bool color = false;
-  bool shows_counter = false;  // a line on `progress` may be overwritten while the run goes on
 
   void FlushResults() const {
     if (results != nullptr) std::fflush(results);
   }
   void ShowProgress(std::string_view text) const {
     if (progress != nullptr) report::PrintText(text, progress);
-  }
-  // Replaces the last line on a terminal.
-  void ShowCounter(std::string_view text) const {
-    if (progress != nullptr) std::fputs("\r\x1b[K", progress);
-    ShowProgress(text);
   }
   int log_descriptor() const { return progress != nullptr ? fileno(progress) : -1; }
 };

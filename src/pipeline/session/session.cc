@@ -1,11 +1,11 @@
 #include "pipeline/session/session.h"
 
 #include <algorithm>
-#include <chrono>
 #include <cstddef>
 #include <deque>
 #include <utility>
 
+#include "base/progress_counter.h"
 #include "doc/accessors.h"
 #include "lookup/outages.h"
 #include "model/policy.h"
@@ -28,31 +28,6 @@ namespace portcullis::pipeline {
 namespace {
 
 using doc::Value;
-
-// The line on a terminal that says how far a long run is.
-class Progress {
- public:
-  explicit Progress(const Console& console) : console_(console) {}
-  ~Progress() {
-    if (shown_) console_.ShowCounter("");
-  }
-  Progress(const Progress&) = delete;
-  Progress& operator=(const Progress&) = delete;
-
-  void Step(std::size_t count) {
-    if (!console_.shows_counter || count % 64 != 0) return;
-    const auto now = std::chrono::steady_clock::now();
-    if (now - last_ < std::chrono::milliseconds(shown_ ? 200 : 1000)) return;
-    last_ = now;
-    shown_ = true;
-    console_.ShowCounter(std::to_string(count) + " resources");
-  }
-
- private:
-  const Console& console_;
-  bool shown_ = false;
-  std::chrono::steady_clock::time_point last_ = std::chrono::steady_clock::now();
-};
 
 world::Options WorldOptionsOf(const Options& options) {
   using Answer = provider::AuthorizationDecision::Answer;
@@ -296,7 +271,7 @@ void Session::MakeRequests(const TakeRequest& take) {
 void Session::ForEachResource(std::size_t threads, const Work& work,
                               const std::function<void(Visit&)>& tell, bool checks_rivals) {
   constexpr std::size_t kAlone = 16;  // fewer are not worth a thread
-  Progress progress(sink_.console());
+  base::ProgressCounter progress("resources");
   const project::ChangedFiles* changed = narrowing_ ? &narrowing_->changed() : nullptr;
   const bool hides = sink_.secrets() != nullptr && sink_.secrets()->is_on();
   std::deque<Worker> workers;
@@ -331,7 +306,7 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
         inputs_.ReportDoubts(visit.doubts);
         if (sink_.calls() + record().gaps() != remarks || !visit.IsOrdinary())
           remarked_.emplace(visit.document.input);
-        progress.Step(resources_);
+        progress.Step();
         visit.memory.reset();
       });
   const void* counted = nullptr;  // the memory of the last document

@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "base/processors.h"
+#include "base/progress_counter.h"
 #include "input/document_stream.h"
 #include "input/source_names.h"
 #include "project/discovery/computed_names.h"
@@ -23,8 +24,15 @@
 namespace portcullis::project {
 namespace {
 
-// Returns how many builds may run at once. Each is a process that may take a few hundred megabytes.
-std::size_t BuildThreads() { return std::clamp<std::size_t>(base::Processors(), 2, 8); }
+// Calls `build` for each number below `count`. Only a few builds run at once, because each is a
+// process that may take a few hundred megabytes.
+void RunCountedBuilds(std::size_t count, const std::function<void(std::size_t)>& build) {
+  base::ProgressCounter progress("builds rendered", count);
+  RunInParallel(count, std::clamp<std::size_t>(base::Processors(), 2, 8), [&](std::size_t number) {
+    build(number);
+    progress.Step();
+  });
+}
 
 }  // namespace
 
@@ -61,8 +69,7 @@ bool ReleaseRenderer::BuildKustomizations(const std::vector<std::string>& direct
   std::vector<std::optional<base::Result<std::string>>> texts(directories.size());
   std::vector<std::function<base::Result<std::string>()>> builders;
   for (const std::string& directory : directories) builders.push_back(BuilderOf(directory, {}));
-  RunInParallel(directories.size(), BuildThreads(),
-                [&](std::size_t i) { texts[i].emplace(builders[i]()); });
+  RunCountedBuilds(directories.size(), [&](std::size_t i) { texts[i].emplace(builders[i]()); });
   std::map<std::string, std::string_view> built;  // by name
   for (std::size_t i = 0; i < directories.size(); ++i) {
     unbuilt_.erase(directories[i]);
@@ -391,8 +398,8 @@ void ReleaseRenderer::RunBuilds(const Round& round) {
     const auto [texts, is_new] = built_.try_emplace(key, Rendering());
     if (is_new) pending.emplace_back(&build, &texts->second);
   }
-  RunInParallel(pending.size(), BuildThreads(),
-                [&](std::size_t i) { *pending[i].second = pending[i].first->run(); });
+  RunCountedBuilds(pending.size(),
+                   [&](std::size_t i) { *pending[i].second = pending[i].first->run(); });
 }
 
 ReleaseRenderer::Output ReleaseRenderer::Assemble(const Round& round) {
