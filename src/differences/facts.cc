@@ -11,6 +11,7 @@
 #include "autogen/debugging.h"
 #include "autogen/skips.h"
 #include "base/text.h"
+#include "differences/related_rules.h"
 #include "doc/edit.h"
 #include "doc/literals.h"
 #include "go/text.h"
@@ -314,9 +315,11 @@ bool GeneratesCustomResources(const Rule& rule) {
 
 class FactWriter {
  public:
-  FactWriter(const std::vector<Scoped>& all, base::Arena& arena) : all_(all), arena_(arena) {}
+  FactWriter(const std::vector<Scoped>& all, const RelatedRules& related, base::Arena& arena)
+      : all_(all), related_(related), arena_(arena) {}
 
-  Value Facts(const Scoped& one, const SingleVersionKinds& single) {
+  Value Facts(std::size_t number, const SingleVersionKinds& single) {
+    const Scoped& one = all_[number];
     constexpr std::string_view kFamilies[] = {"native", "cel", "classic"};
     constexpr std::string_view kTypes[] = {"validate",       "verifyImages", "mutate",
                                            "mutateExisting", "generate",     "delete",
@@ -375,8 +378,8 @@ class FactWriter {
         {"http", Value::Bool(rule.outside.http)},
         {"hosts", List(rule.outside.hosts)},
         {"secrets", List(rule.outside.secrets)},
-        {"exempts", List(Exempted(one, false))},
-        {"exemptsRules", List(Exempted(one, true))},
+        {"exempts", List(Exempted(number, false))},
+        {"exemptsRules", List(Exempted(number, true))},
         {"competitors", Competitors(one)},
     });
   }
@@ -497,11 +500,13 @@ class FactWriter {
 
   // Returns the policies that an exception names, in the form of SubjectOf(). With `by_rule`, it
   // returns each exempted rule as SUBJECT/RULE.
-  Texts Exempted(const Scoped& exception, bool by_rule) const {
+  Texts Exempted(std::size_t number, bool by_rule) const {
+    const Scoped& exception = all_[number];
     Texts out;
     if (exception.rule.type != Type::kException) return out;
     const model::Exception decoded = model::DecodeException(exception.rule.document);
-    for (const Scoped& other : all_) {
+    for (const std::size_t related : related_.Of(number)) {
+      const Scoped& other = all_[related];
       const std::string rule(other.rule.name);
       const auto refers = [&](const model::PolicyReference& reference) {
         const Texts names(reference.rules.begin(), reference.rules.end());
@@ -547,6 +552,7 @@ class FactWriter {
   }
 
   const std::vector<Scoped>& all_;
+  const RelatedRules& related_;
   base::Arena& arena_;
 };
 
@@ -577,9 +583,12 @@ Value FactsOf(std::span<const Value> documents, base::Arena& arena,
               const SingleVersionKinds& single) {
   std::vector<Scoped> all;
   for (const Value& document : documents) AddRules(document, all, arena);
-  FactWriter writer(all, arena);
+  std::vector<Value> of_rules;
+  for (const Scoped& one : all) of_rules.push_back(one.rule.document);
+  const RelatedRules related(std::move(of_rules));
+  FactWriter writer(all, related, arena);
   doc::ListBuilder out;
-  for (const Scoped& one : all) out.Add(writer.Facts(one, single));
+  for (std::size_t number = 0; number < all.size(); ++number) out.Add(writer.Facts(number, single));
   return out.Build(arena);
 }
 

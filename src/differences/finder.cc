@@ -8,6 +8,7 @@
 #include "cel/check/environments.h"
 #include "differences/facts.h"
 #include "differences/mismatch_facts.h"
+#include "differences/related_rules.h"
 #include "doc/edit.h"
 #include "doc/literals.h"
 #include "json/json.h"
@@ -120,7 +121,7 @@ base::Result<Finder> Finder::Compile(const Table& table) {
     for (const std::string_view name : variables) out->AddVariable(name, &cel::types::kDyn);
     return out;
   };
-  const auto of_policies = environment({"rule", "rules"});
+  const auto of_policies = environment({"rule", "rules", "related"});
   const auto of_requests = environment({"rule", "rules", "found", "m", "matched", "changed",
                                         "reordered", "said", "blamed", "written", "conditions"});
   Finder out;
@@ -146,9 +147,17 @@ base::Result<std::vector<Match>> Finder::Find(std::span<const Value> documents, 
 base::Result<std::vector<Match>> Finder::FindIn(const Value& rules) const {
   std::vector<Match> out;
   base::Arena scratch;
-  for (const Value& rule : rules.as_list()) {
+  std::vector<Value> documents;
+  for (const Value& rule : rules.as_list()) documents.push_back(FieldOf(rule, "document"));
+  const RelatedRules related_rules(std::move(documents));
+  for (std::size_t number = 0; number < rules.size(); ++number) {
+    const Value& rule = rules.as_list()[number];
+    std::vector<Value> related;
+    for (const std::size_t other : related_rules.Of(number))
+      related.push_back(rules.as_list()[other]);
     cel::MapActivation variables;
     variables.Bind("rule", rule);
+    variables.Bind("related", Value::List(related));
     variables.Bind("rules", rules);
     for (const Compiled& compiled : rows_) {
       scratch.Reset();

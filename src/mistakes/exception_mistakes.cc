@@ -34,12 +34,9 @@ std::vector<Value> PoliciesOfException(const Value& exception,
                                        const world::PolicySources& policies) {
   std::vector<Value> out;
   for (const model::PolicyReference& reference : model::DecodeException(exception).references) {
-    const std::size_t before = out.size();
-    for (const world::PolicySource& source : policies.all()) {
-      if (source.loaded && reference.Names(model::PolicyId::Of(source.document.root)))
-        out.push_back(source.document.root);
-    }
-    if (out.size() == before) return {};
+    const std::vector<Value> named = policies.NamedBy(reference);
+    if (named.empty()) return {};
+    out.insert(out.end(), named.begin(), named.end());
   }
   return out;
 }

@@ -35,6 +35,10 @@ bool Exception::Names(const PolicyId& policy) const {
                              [&](const PolicyReference& one) { return one.Names(policy); });
 }
 
+std::string_view BareName(std::string_view name) {
+  return name.substr(name.find_last_of("/:") + 1);
+}
+
 Exception DecodeException(const doc::Value& exception) {
   const doc::Value metadata = doc::MapAt(exception, "metadata");
   const doc::Value annotations = doc::MapAt(metadata, "annotations");

@@ -65,6 +65,10 @@ struct Exception {
   bool ends() const { return !expires_at.empty() || has_time_to_live; }
 };
 
+// Returns a policy's name, or a reference to it, without a namespace or kContainersPrefix. A
+// reference can name a policy only if this is equal for both, so it serves as the key of an index.
+std::string_view BareName(std::string_view name);
+
 Exception DecodeException(const doc::Value& exception);
 
 }  // namespace portcullis::model

@@ -63,6 +63,7 @@ bool ObjectComparer::ComparePatched(const Expectation& expectation, const Value&
   }
   const auto lines = Differences(*expected, object, input_.arena);
   if (lines.empty()) {
+    found_.insert(expected->bits());
     NoteEmptyItems(*expected, object, expectation.path + ".patchedResources", notes);
     return true;
   }
@@ -86,7 +87,10 @@ void ObjectComparer::CompareGenerated(const Expectation& expectation, const Valu
       is_readable = false;
     } else if (const Value* expected = FindSame(*read, object)) {
       lines = Differences(*expected, object, input_.arena);
-      if (lines.empty()) return NoteEmptyItems(*expected, object, expectation.path, notes);
+      if (lines.empty()) {
+        found_.insert(expected->bits());
+        return NoteEmptyItems(*expected, object, expectation.path, notes);
+      }
     } else if (lines.empty()) {
       lines = {"no " + std::string(object.StringAt("kind")) + " " +
                std::string(MetadataText(object, "name")) + " in " + file};
@@ -117,6 +121,7 @@ std::vector<std::string> ObjectComparer::MissingFrom(const Objects& produced,
   if (!read.ok()) return {"the expected objects cannot be read: " + read.error().message};
   std::vector<std::string> out;
   for (const Value& expected : *read) {
+    if (found_.contains(expected.bits())) continue;
     const std::string identity = IdentityOf(expected);
     const auto [first, last] = produced.equal_range(identity);
     const auto is_equal = [&](const auto& actual) {

@@ -5,6 +5,7 @@
 // that one test names (docs/reference/test-files.md, "Expected objects"). It borrows its input. Not
 // thread-safe.
 
+#include <cstdint>
 #include <map>
 #include <set>
 #include <string>
@@ -48,6 +49,7 @@ class ObjectComparer {
   const MatchInput& input_;
   Objects patched_;
   Objects generated_;
+  std::set<std::uint64_t> found_;       // the bits() of expected objects that a row has produced
   std::set<std::string> failed_;        // objects whose difference a failed row already shows
   std::set<std::string> judged_files_;  // files that ReportMissing need not read
 };

@@ -95,6 +95,16 @@ std::vector<doc::Value> PolicySources::Attached(bool with_tenants) const {
   return out;
 }
 
+std::vector<doc::Value> PolicySources::NamedBy(const model::PolicyReference& reference) const {
+  std::vector<doc::Value> out;
+  for (auto [one, end] = by_name_.equal_range(model::BareName(reference.name)); one != end; ++one) {
+    const PolicySource& source = sources_[one->second];
+    if (source.loaded && reference.Names(model::PolicyId::Of(source.document.root)))
+      out.push_back(source.document.root);
+  }
+  return out;
+}
+
 std::string KeyOfPolicy(const input::Document& document) {
   const policy::PolicyKind* type = policy::FindPolicyKind(document.kind);
   const bool namespaced =
@@ -106,6 +116,8 @@ std::string KeyOfPolicy(const input::Document& document) {
 
 PolicySource& PolicySources::Add(const input::Document& document, const base::SourceSpan& start) {
   by_start_[start.ToString()].push_back(sources_.size());
+  if (document.role != input::DocumentRole::kException)
+    by_name_.emplace(model::BareName(document.name()), sources_.size());
   PolicySource& source = sources_.emplace_back();
   source.document = document;
   return source;

@@ -16,6 +16,7 @@
 #include "base/error.h"
 #include "engine/policy_set.h"
 #include "input/document.h"
+#include "model/exception.h"
 #include "policy/common/family.h"
 
 namespace portcullis::world {
@@ -72,6 +73,8 @@ class PolicySources {
   // The loaded documents that are not policies themselves, such as bindings and exceptions.
   // Those of tenants take no part in webhook configurations and native policies.
   std::vector<doc::Value> Attached(bool with_tenants = false) const;
+  // Returns the loaded policies that a reference of an exception names.
+  std::vector<doc::Value> NamedBy(const model::PolicyReference& reference) const;
   // What starts there; null if nothing does. Valid until the next Add.
   PolicySource* Find(const base::SourceSpan& start);
   // The loaded source of a policy, or null. Another one may start at the same place: a server
@@ -83,6 +86,7 @@ class PolicySources {
  private:
   std::vector<PolicySource> sources_;
   std::unordered_map<std::string, std::vector<std::size_t>> by_start_;
+  std::multimap<std::string, std::size_t, std::less<>> by_name_;  // see model::BareName
   std::map<std::pair<const policy::PolicyInfo*, std::string>, base::SourceSpan> located_;
 };
 

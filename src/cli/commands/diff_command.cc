@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <deque>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -63,13 +64,15 @@ class ProblemWriter final : public report::Writer {
 
 // Both sides generate their objects anew, so comparing those does not show what existing ones keep.
 void WarnOfKeptValues(DiffSide& before, DiffSide& after) {
-  const std::vector<doc::Value> old_policies = before.Documents();
+  std::map<std::string_view, std::vector<doc::Value>> old_by_name;
+  for (const doc::Value& policy : before.Documents())
+    old_by_name[doc::MapAt(policy, "metadata").StringAt("name")].push_back(policy);
   for (const doc::Value& policy : after.Documents()) {
-    for (const doc::Value& old_policy : old_policies) {
+    const std::string_view name = doc::MapAt(policy, "metadata").StringAt("name");
+    for (const doc::Value& old_policy : old_by_name[name]) {
       for (base::Error& warning : mistakes::FindValuesKeptByEdit(old_policy, policy)) {
-        warning.message.insert(0, "in " + std::string(policy.StringAt("kind")) + " " +
-                                      std::string(doc::MapAt(policy, "metadata").StringAt("name")) +
-                                      ", ");
+        warning.message.insert(
+            0, "in " + std::string(policy.StringAt("kind")) + " " + std::string(name) + ", ");
         after.sink().Advice(warning);
       }
     }

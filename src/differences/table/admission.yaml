@@ -74,7 +74,8 @@
   level: attention
   subject: Classic policies for different versions of one kind
   policy: >-
-    rule.family == 'classic' && rule.type in ['validate', 'verifyImages', 'mutate'] && rules.exists(r, r.family == 'classic' && r.type == rule.type &&
+    rule.family == 'classic' && rule.type in ['validate', 'verifyImages', 'mutate'] && rule.kindsWithVersions.exists(k, k.contains('/')) &&
+    rules.exists(r, r.family == 'classic' && r.type == rule.type &&
     r.subject != rule.subject && r.kinds.exists(other, !(other in rule.kinds) && rule.kindsWithVersions.exists(k,
     k.matches('^([^/]+[.][^/]+|autoscaling)/v[0-9][^/]*/[^/]+$') && !k.matches('^(networking|rbac.authorization).k8s.io/') && k.split('/')[2] ==
     other.split('/').reverse()[0])))
@@ -331,7 +332,7 @@
   level: attention
   policy: >-
     rule.family == 'classic' && rule.type == 'validate' && rule.fields.exists(f, f.item && f.key == 'kinds' && type(f.value) == string &&
-    f.value.matches('(^|/)Pod[/.]status$') && (f.path.startsWith('exclude/') || !('pods' in rule.resources))) && rules.exists(r, r.subject == rule.subject
+    f.value.matches('(^|/)Pod[/.]status$') && (f.path.startsWith('exclude/') || !('pods' in rule.resources))) && related.exists(r, r.subject == rule.subject
     && r.resources.exists(k, k in ['pods', '*']))
   request: m.request.?subresource.orValue('') == 'ephemeralcontainers' && said.contains(rule.policy)
 - id: subresource-wildcards
@@ -546,7 +547,7 @@
   policy: >-
     rule.spec.?validate.?failureAction.orValue('') == 'Enforce' && size(rule.spec.validate.?failureActionOverrides.orValue([])) == 0 &&
     rule.document.spec.?validationFailureActionOverrides.orValue([]).exists(o, o.?action.orValue('') in ['Audit', 'audit']) &&
-    (size(rule.document.spec.?webhookConfiguration.?matchConditions.orValue([])) != 0 || rules.exists(r, r.subject == rule.subject && r.type == 'verifyImages'))
+    (size(rule.document.spec.?webhookConfiguration.?matchConditions.orValue([])) != 0 || related.exists(r, r.subject == rule.subject && r.type == 'verifyImages'))
   request: blamed && has(m.request.object.metadata.namespace)
 - id: empty-exclusions
   about: "An exclusion with only empty lists, such as `subjects: []`"

@@ -122,7 +122,7 @@
   policy: >-
     rule.type == 'exception' && rule.family == 'cel' && rule.reads.exists(r, r.path == 'object/spec') &&
     !rule.reads.exists(r, r.path in ['object/kind', 'object/spec/template', 'object/spec/jobTemplate']) &&
-    (size(rule.exempts) == 0 || rules.exists(r, r.controllers && r.subject in rule.exempts))
+    (size(rule.exempts) == 0 || related.exists(r, r.controllers && r.subject in rule.exempts))
   request: m.request.object.kind in ['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet', 'Job', 'CronJob']
   recorded:
     - id: exceptions-of-controllers
@@ -161,7 +161,7 @@
   policy: >-
     rule.family == 'classic' && rule.type == 'validate' && rule.resources == ['pods'] &&
     rule.document.metadata.?annotations[?'pod-policies.kyverno.io/autogen-controllers'].orValue('') != 'none' &&
-    rules.exists(r, r.subject == rule.subject && r.type == 'validate' &&
+    related.exists(r, r.subject == rule.subject && r.type == 'validate' &&
     r.resources.exists(k, k in ['deployments', 'statefulsets', 'daemonsets', 'replicasets', 'jobs', 'cronjobs']))
   request: "['autogen-', 'autogen-cronjob-'].exists(prefix, said.contains(prefix + rule.name))"
 - id: autogen-qualified-kinds

@@ -38,7 +38,7 @@
   directions: [admits-more, other-message, kyverno-fails]
   policy: >-
     rule.family == 'cel' && rule.failurePolicy == 'Fail' && rule.type != 'exception' && size(rule.spec.?matchConditions.orValue([])) != 0 &&
-    (rules.exists(r, rule.subject in r.exempts) || rule.fields.exists(f, f.item && f.key in ['resourceNames', 'excludeResourceRules']))
+    (related.exists(r, rule.subject in r.exempts) || rule.fields.exists(f, f.item && f.key in ['resourceNames', 'excludeResourceRules']))
   request: >-
     matched && rule.spec.matchConditions.exists(c, m.kyverno.?message.orValue('').contains("expression '" + c.expression + "' resulted in error"))
 - id: faulty-exceptions-stop
@@ -56,7 +56,7 @@
   advice: Narrow the exception if these objects should still be updated or deleted
   directions: [other-object]
   policy: >-
-    rule.type == 'exception' && rules.exists(r, r.type == 'delete' && (r.subject in rule.exempts || r.family == 'classic' &&
+    rule.type == 'exception' && related.exists(r, r.type == 'delete' && (r.subject in rule.exempts || r.family == 'classic' &&
     rule.spec.?exceptions.orValue([]).exists(e, e.?policyName.orValue('') in [r.policy, r.ns + '/' + r.policy])) ||
     r.subject in rule.exempts && r.generation.synchronize && (r.family == 'cel' || r.fields.exists(f, f.key in ['clone', 'cloneList'] && f.value != {})))
   request: >-
@@ -85,7 +85,7 @@
   level: attention
   policy: >-
     rule.type == 'exception' && rule.fields.exists(f, f.path.endsWith('resources/operations') && type(f.value) == list && size(f.value) != 0 &&
-    (['CREATE', 'UPDATE'] + rules.filter(r, r.subject + '/' + r.name in rule.exemptsRules).map(r,
+    (['CREATE', 'UPDATE'] + related.filter(r, r.subject + '/' + r.name in rule.exemptsRules).map(r,
     size(r.operations) == 0 && r.type == 'validate' ? r.fields.filter(g, g.key in ['deny', 'cel'] || g.variables).map(g, 'DELETE') +
     r.resources.filter(k, k.matches('/(exec|attach|portforward|proxy|[*])$')).map(k, 'CONNECT') : r.operations).flatten())
     .exists(o, !(o in f.value)))
@@ -100,7 +100,7 @@
   level: attention
   policy: >-
     rule.type == 'exception' && size(rule.spec.?podSecurity.orValue([])) != 0 &&
-    rules.exists(r, r.subject + '/' + r.name in rule.exemptsRules && !r.spec.?validate.?podSecurity.hasValue())
+    related.exists(r, r.subject + '/' + r.name in rule.exemptsRules && !r.spec.?validate.?podSecurity.hasValue())
   request: "true"
 - id: expired-exceptions
   about: An expired exception
@@ -171,7 +171,7 @@
   advice: List the exception's namespace in the chart value `exceptionNamespaces`, or delete the exception
   directions: [other-object]
   policy: >-
-    rule.type == 'delete' && rule.family == 'cel' && rules.exists(e, e.type == 'exception' && rule.subject in e.exempts)
+    rule.type == 'delete' && rule.family == 'cel' && related.exists(e, e.type == 'exception' && rule.subject in e.exempts)
 - id: forbidden-updates
   about: An update that fails the validation of an exception
   peer: Kyverno's API specifies the reason `Invalid` for every request
