@@ -335,6 +335,8 @@ base::Result<ManifestResult> EvaluateOnce(const Snapshot& snapshot, const Value&
     }
   }
   out.changed = out.answer.mutated;
+  out.object = out.answer.object;
+  if (options.needs_only_answer) return out;
   out.object = !out.changed ? object
                             : RelativeToWritten(
                                   object, apiserver::WithoutTokenVolume(request.object, arena),
@@ -416,6 +418,7 @@ base::Result<ManifestResult> EvaluateManifest(const Snapshot& snapshot, const Va
   const std::vector<match::Operation> operations = OperationsOf(*snapshot.policies, options);
   ManifestOptions one = options;
   if (operations.size() > 1) {
+    one.needs_only_answer = false;  // each request gets the object that the one before has made
     one.only = [&](const policy::PolicyInfo& policy) {
       return options.operation_of(policy) == one.facts.operation &&
              (!options.only || options.only(policy));

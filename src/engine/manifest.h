@@ -85,6 +85,9 @@ struct ManifestOptions {
   // this asks for them. Finding them takes a second evaluation.
   enum class Spelled : std::uint8_t { kNever, kIfMutated, kAlways };
   Spelled spelled_fields = Spelled::kNever;
+  // If this is set, ManifestResult::object may keep the defaults that came with a mutation.
+  // Removing them takes longer than the evaluation.
+  bool needs_only_answer = false;
   bool mutates_by_family = false;                  // see Options
   bool reinvokes_for_plugins = false;              // see Options
   bool validate = false;                           // see Options

@@ -175,6 +175,9 @@ bool IsPrintable(char32_t code) {
 }
 
 std::string_view TrimSpace(std::string_view text) {
+  // Most texts begin and end with a visible ASCII character.
+  const auto is_visible = [](char c) { return c > ' ' && c <= '~'; };
+  if (text.empty() || (is_visible(text.front()) && is_visible(text.back()))) return text;
   // What unicode.IsSpace accepts, in UTF-8.
   static constexpr std::array<std::string_view, 25> kSpaces = {" ",
                                                                "\t",

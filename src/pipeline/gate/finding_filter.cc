@@ -156,6 +156,7 @@ const policy::ResultRow* FindingFilter::Reevaluate(const doc::Value& object,
   document.root = object;
   Session::Trial trial = session_.TrialOf(row);
   trial.first_validation = first_validation;
+  trial.needs_only_rows = true;
   const policy::ResultRow* found = nullptr;
   const engine::ManifestResult result = session_.Try(document, trial, scratch_);
   for (const policy::ResultRow& other : result.answer.rows) {

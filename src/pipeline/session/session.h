@@ -12,6 +12,7 @@
 #include <set>
 #include <span>
 #include <string>
+#include <unordered_map>
 #include <unordered_set>
 #include <vector>
 
@@ -78,7 +79,8 @@ class Session {
     std::function<bool(const policy::PolicyInfo&)> only;
     std::size_t first_validation = 0;    // see engine::Options
     int round = 0;                       // each round moves the clock forward
-    bool for_output = false;             // the mutated object is needed, not only the rows
+    bool for_output = false;             // the mutated object is printed or saved
+    bool needs_only_rows = false;        // the mutated object is not read at all
     std::string_view default_namespace;  // of an object that names none; empty: as in the run
     std::string_view definitions;        // see Visit
     world::EnvironmentRules environment_rules = world::EnvironmentRules::kCurrent;
@@ -324,6 +326,8 @@ class Session {
   const Visit* current_ = &idle_;
   std::optional<policy::DocumentForm> payload_form_;  // while payloads are evaluated
   std::map<std::pair<const policy::PolicyInfo*, std::string>, project::RuleTerms> terms_;
+  // Says of each classic policy that a trial has met whether it has a mutating rule.
+  std::unordered_map<const policy::PolicyInfo*, bool> has_mutations_;
   std::unordered_set<const policy::PolicyInfo*> rollout_policies_;  // may deny or mutate Pods
   bool any_rows_ = false;  // some policy had something to say
 };

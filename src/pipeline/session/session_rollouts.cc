@@ -58,7 +58,9 @@ base::Result<engine::ManifestResult> Session::Judge(
   in_cluster.reinvokes_for_plugins = IsPod(document);
   PC_ASSIGN(engine::ManifestResult result,
             values_.Evaluate(snapshot, document, old_object, arena, in_cluster));
-  if (!overlay.was_used() && !(IsPod(document) && result.answer.mutated)) return result;
+  if (options.needs_only_answer ||
+      (!overlay.was_used() && !(IsPod(document) && result.answer.mutated)))
+    return result;
   // The objects that a run prints or saves must not depend on --check-pods, so mutate the object
   // again without that flag's effects.
   engine::ManifestOptions plain = options;

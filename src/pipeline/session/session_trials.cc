@@ -26,7 +26,9 @@ Session::Trial Session::TrialOf(const policy::PolicyInfo& policy) {
     if (other.type->verb != policy::Verb::kRules)
       return other.type->verb == policy::Verb::kMutate ||
              other.type->verb == policy::Verb::kVerifyImages;
-    return TermsOf(other, {}).mutates();
+    const auto [known, is_new] = has_mutations_.try_emplace(&other);
+    if (is_new) known->second = TermsOf(other, {}).mutates();
+    return known->second;
   };
   return trial;
 }
@@ -76,6 +78,7 @@ engine::ManifestResult Session::Try(const input::Document& document, const Trial
     options.providers = &providers;
     options.first_validation = trial.first_validation;
     options.only = trial.only;
+    options.needs_only_answer = trial.needs_only_rows;
     if (!trial.default_namespace.empty()) options.facts.default_namespace = trial.default_namespace;
     if (!trial.for_output) options.spelled_fields = engine::ManifestOptions::Spelled::kNever;
     // These problems, like the lookup warnings below, are discarded because they are reported with
