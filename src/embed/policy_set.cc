@@ -172,6 +172,7 @@ Verdict PolicySet::Evaluate(const Request& request) const {
   options.facts.user_info = *user;
   options.facts.dry_run = request.dry_run;
   options.defaulting = request.defaulting;
+  options.lists_all_exceptions = true;
   std::vector<std::string> warnings;
   options.warnings = &warnings;
   const auto result = engine::EvaluateManifest(snapshot, *object, *old_object, arena, options);

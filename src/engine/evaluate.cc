@@ -34,6 +34,7 @@ void Configure(policy::RequestContext& context, const Options& options) {
   context.defaulting = options.defaulting;
   context.first_validation = options.first_validation;
   context.explain_failures = options.places;
+  context.lists_all_exceptions = options.lists_all_exceptions || options.observer != nullptr;
   context.observer = options.observer;
   context.silences = options.silences;
   context.ignore_errors = options.ignore_errors;

@@ -121,6 +121,9 @@ struct Options {
   policy::ExpressionObserver* observer = nullptr;  // sees the expressions of matching policies
   policy::SilenceObserver* silences = nullptr;     // learns why policies say nothing
   bool validate = false;  // the API server's own validation of the mutated object
+  // With `places`, rows say of each exception for another namespace or name why it does not apply,
+  // which takes time. Otherwise they only count those. An observer turns this on.
+  bool lists_all_exceptions = false;
 
   const policy::Reconciling* reconciling = nullptr;  // borrowed; set by controllers
 };

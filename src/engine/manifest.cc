@@ -320,6 +320,7 @@ base::Result<ManifestResult> EvaluateOnce(const Snapshot& snapshot, const Value&
   admission.limits = options.limits;
   admission.rows = true;
   admission.places = true;
+  admission.lists_all_exceptions = options.lists_all_exceptions;
   admission.observer = options.observer;
   admission.silences = options.silences;
   admission.validate = options.validate;
@@ -446,6 +447,7 @@ base::Result<ManifestResult> EvaluateManifest(const Snapshot& snapshot, const Va
   document.limits = options.limits;
   document.rows = true;
   document.places = true;
+  document.lists_all_exceptions = options.lists_all_exceptions;
   document.observer = options.observer;
   const Answer answer =
       EvaluateDocument(snapshot, policy::DocumentForm::kAny, object, document, arena);

@@ -88,6 +88,7 @@ struct ManifestOptions {
   // If this is set, ManifestResult::object may keep the defaults that came with a mutation.
   // Removing them takes longer than the evaluation.
   bool needs_only_answer = false;
+  bool lists_all_exceptions = false;               // see Options
   bool mutates_by_family = false;                  // see Options
   bool reinvokes_for_plugins = false;              // see Options
   bool validate = false;                           // see Options

@@ -65,8 +65,6 @@ struct Result : policy::ResultRow {
 
 // The text format cuts a changed value that needs more columns than this.
 inline constexpr std::size_t kLongestChangedValue = 120;
-// Without -v, people see only a count if more exceptions than this are meant for other objects.
-inline constexpr std::size_t kMostUnmatchedExceptions = 3;
 
 // One member that a mutation added, changed or removed; values as JSON, empty when absent.
 struct Change {

@@ -255,20 +255,23 @@ class TextWriter final : public FileWriter {
   // are only counted.
   std::string WithheldText(const Result& result) const {
     std::set<std::string_view> unmatched;
+    std::size_t unlisted = 0;
     for (const policy::WithheldException& withheld : result.withheld_exceptions) {
-      if (withheld.is_mismatch) unmatched.insert(withheld.key());
+      unlisted = std::max<std::size_t>(unlisted, withheld.unlisted);
+      if (withheld.is_mismatch && withheld.unlisted == 0) unmatched.insert(withheld.key());
     }
     for (const policy::WithheldException& withheld : result.withheld_exceptions) {
       if (!withheld.is_mismatch) unmatched.erase(withheld.key());
     }
-    if (options_.verbose || unmatched.size() <= kMostUnmatchedExceptions) unmatched.clear();
+    if (options_.verbose || unmatched.size() + unlisted <= policy::kMostUnmatchedExceptions)
+      unmatched.clear();
     std::string out;
     for (const policy::WithheldException& withheld : result.withheld_exceptions) {
-      if (!unmatched.contains(withheld.key()))
+      if (withheld.unlisted == 0 && !unmatched.contains(withheld.key()))
         out += Wrapped("not exempted by " + std::string(withheld.text), kTextColumn);
     }
-    if (unmatched.empty()) return out;
-    return out + Wrapped("not exempted by " + std::to_string(unmatched.size()) +
+    if (unmatched.size() + unlisted == 0) return out;
+    return out + Wrapped("not exempted by " + std::to_string(unmatched.size() + unlisted) +
                              " exceptions that do not match (-v lists them)",
                          kTextColumn);
   }

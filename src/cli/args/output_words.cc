@@ -132,6 +132,11 @@ std::string SettleOutputs(const Command& command, Parsed& parsed) {
   args.search.reports_objects =
       args.evaluation.has_gate &&
       (has_objects(args) || std::ranges::any_of(args.result_files, has_objects));
+  const auto lists_exceptions = [&](const auto& output) {
+    return has_objects(output) || output.format == "report";
+  };
+  args.lists_all_exceptions = args.verbose || args.detailed_results || lists_exceptions(args) ||
+                              std::ranges::any_of(args.result_files, lists_exceptions);
   WarnOfIgnoredOutputs(command, parsed);
   return {};
 }

@@ -112,6 +112,7 @@ DiffSide::DiffSide(Args args, const DiffInputs& inputs, report::Writer& problems
       is_old_(old_results == nullptr) {
   // This keeps the session from adding default values to mutated objects.
   args_.shows_objects = false;
+  args_.lists_all_exceptions = false;
   results_.environments.insert(args_.environment);
   if (inputs.changed() != nullptr) {
     unchecked_.emplace(args_, inputs, session_, sink_, problems, results.unchecked,

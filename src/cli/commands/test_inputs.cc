@@ -63,6 +63,7 @@ TestInputs::TestInputs(const testfile::TestFile& test,
       document_(document),
       folder_(std::move(folder)),
       sink_(sink),
+      lists_all_exceptions_(args.lists_all_exceptions),
       now_ns_(test.now_ns.value_or(RunTime(args))),
       clock_(std::make_shared<provider::FixedClock>(now_ns_)),
       inputs_(OptionsOf(args), sink) {}
@@ -312,6 +313,7 @@ void TestInputs::EvaluatePayloads(testfile::Evaluated& out) {
       options.providers = &inputs_.outlook().providers();
       options.rows = true;
       options.places = true;
+      options.lists_all_exceptions = lists_all_exceptions_;
       engine::ManifestResult result;
       result.answer = engine::EvaluateDocument(*snapshot_, form, document.root, options, arena_);
       result.object = document.root;
@@ -344,6 +346,7 @@ void TestInputs::EvaluateResource(const input::Document& document, const Value& 
   engine::ManifestOptions options;
   options.providers = &inputs_.outlook().providers();
   options.defaulting = false;
+  options.lists_all_exceptions = lists_all_exceptions_;
   options.mutates_by_family = true;
   options.facts = UserFacts();
   options.facts.operation = match::ParseOperation(operation).value_or(match::Operation::kCreate);

@@ -85,6 +85,7 @@ class TestInputs final : public testfile::ExpectedObjects {
   const pipeline::TestSource::Document& document_;
   std::string folder_;
   DiagnosticSink& sink_;
+  bool lists_all_exceptions_;
   base::Arena arena_;    // values of all evaluations: the rows refer to them
   std::int64_t now_ns_;  // of the default run
   std::shared_ptr<provider::FixedClock> clock_;  // set for each run

@@ -33,6 +33,7 @@ base::Result<engine::Answer> ObjectCheck::EvaluatePart(engine::Part part,
   options.purpose = policy::Purpose::kReport;
   options.part = part;
   options.places = true;
+  options.lists_all_exceptions = options_.lists_all_exceptions;
   options.only = [this, part, only = std::move(options.only)](const policy::PolicyInfo& info) {
     const background::PolicyEntry* policy = cluster_.view().catalog->Find(info);
     return policy != nullptr && cluster_.Evaluates(*policy) && (!only || only(info)) &&

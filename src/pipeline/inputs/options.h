@@ -170,6 +170,7 @@ struct Options {
   bool quiet = false;                  // findings and errors only
   bool show_secrets = false;           // values of Secrets are not masked
   bool shows_objects = false;          // some output contains whole mutated objects
+  bool lists_all_exceptions = false;   // some output names each exception that does not apply
   std::string severity;                // findings of less severe policies do not count
   std::vector<std::string> only;       // If not empty, only the results of these policies count.
   std::string output_path;             // file or folder for mutated objects

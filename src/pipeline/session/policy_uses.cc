@@ -39,6 +39,7 @@ void PolicyUses::Note(const policy::ResultRow& row, const input::SecretMask& sec
   exceptions_.insert(used.begin(), used.end());
   granted_.insert(row.exceptions.begin(), row.exceptions.end());
   for (const policy::WithheldException& withheld : row.withheld_exceptions) {
+    has_unlisted_exceptions_ = has_unlisted_exceptions_ || withheld.unlisted != 0;
     const std::string_view key = withheld.key();
     // A fault of the exception says more than an object that it is not meant for.
     const bool is_first_fault = !withheld.is_mismatch && faulty_.emplace(key).second;
@@ -218,30 +219,26 @@ void PolicyUses::WarnOfUsers(const engine::PolicySet& set, world::PolicySources&
 }
 
 // An exception may hold back what a scan does not evaluate, such as a deletion.
-bool PolicyUses::ShowsNeedOf(const std::string& key, const doc::Value& exception,
-                             const engine::PolicySet& set, world::PolicySources& sources) const {
+bool PolicyUses::ShowsNeedOf(const doc::Value& exception, const PolicyPlaces& policies,
+                             world::PolicySources& sources) const {
   if (scan_ == Scan::kIncomplete || !DependsOnlyOnObjects(exception)) return false;
   const auto validates = [](const doc::Value& rule) {
     return static_cast<bool>(model::DecodeRule(rule).validate);
   };
-  for (const engine::PolicySet::Member& member : set.families()) {
-    for (std::size_t i = 0; i < member.set->size(); ++i) {
-      const policy::PolicyInfo& info = member.set->info(i);
-      if (std::ranges::count(info.exceptions, key) == 0) continue;
-      const world::PolicySource* source = sources.Find(info.span);
-      const doc::Value* spec =
-          source == nullptr ? nullptr : doc::Member(source->document.root, "spec");
-      if (excluded_.contains(&info) || !info.type->validates() || spec == nullptr ||
-          !std::ranges::all_of(doc::Items(*spec, "rules"), validates))
-        return false;
-      const auto [known, is_new] = shows_needs_.try_emplace(&info);
-      if (is_new) {
-        known->second =
-            DependsOnlyOnObjects(source->document.root) &&
-            (info.type->has_rules || MatchesOnlyStoredObjects(member.set->index_entry(i)));
-      }
-      if (!known->second) return false;
+  for (const auto& [set, number] : policies) {
+    const policy::PolicyInfo& info = set->info(number);
+    const world::PolicySource* source = sources.Find(info.span);
+    const doc::Value* spec =
+        source == nullptr ? nullptr : doc::Member(source->document.root, "spec");
+    if (excluded_.contains(&info) || !info.type->validates() || spec == nullptr ||
+        !std::ranges::all_of(doc::Items(*spec, "rules"), validates))
+      return false;
+    const auto [known, is_new] = shows_needs_.try_emplace(&info);
+    if (is_new) {
+      known->second = DependsOnlyOnObjects(source->document.root) &&
+                      (info.type->has_rules || MatchesOnlyStoredObjects(set->index_entry(number)));
     }
+    if (!known->second) return false;
   }
   return true;
 }
@@ -255,6 +252,13 @@ std::string PolicyUses::WhyUnneeded(const std::string& key, const doc::Value& ex
 
 void PolicyUses::WarnOfUnusedExceptions(const engine::PolicySet& set, world::PolicySources& sources,
                                         DiagnosticSink& sink) const {
+  std::map<std::string, PolicyPlaces> named_by;
+  for (const engine::PolicySet::Member& member : set.families()) {
+    for (std::size_t i = 0; i < member.set->size(); ++i) {
+      for (const std::string& key : member.set->info(i).exceptions)
+        named_by[key].emplace_back(&*member.set, i);
+    }
+  }
   std::vector<FoldableWarning> warnings;
   for (const world::PolicySource& source : sources.all()) {
     const input::Document& document = source.document;
@@ -264,12 +268,13 @@ void PolicyUses::WarnOfUnusedExceptions(const engine::PolicySet& set, world::Pol
     const std::string key =
         (ns.empty() ? "" : std::string(ns) + "/") + std::string(document.name());
     if (exceptions_.contains(key) ||
-        (scan_ != Scan::kNone && !ShowsNeedOf(key, document.root, set, sources)))
+        (scan_ != Scan::kNone && !ShowsNeedOf(document.root, named_by[key], sources)))
       continue;
     base::Error note(
         base::ErrorCode::kNotFound,
         "PolicyException " + key +
             (source.use.is_weighed ? " is needed by no stored object" : " exempted nothing"));
+    if (has_unlisted_exceptions_) note.hint = "-v compares it with the resources";
     if (const auto why = withheld_.find(key); why != withheld_.end()) note.hint = why->second;
     if (source.use.is_weighed && !faulty_.contains(key))
       note.hint = WhyUnneeded(key, document.root);
@@ -279,7 +284,7 @@ void PolicyUses::WarnOfUnusedExceptions(const engine::PolicySet& set, world::Pol
                                        : "PolicyExceptions exempted nothing";
     warnings.push_back({std::move(note), faulty_.contains(key) ? std::string_view() : group});
   }
-  sink.FoldWarnings(warnings, report::kMostUnmatchedExceptions);
+  sink.FoldWarnings(warnings, policy::kMostUnmatchedExceptions);
 }
 
 std::string PolicyUses::WarnUnused(const engine::PolicySet& set, world::PolicySources& sources,

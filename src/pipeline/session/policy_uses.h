@@ -71,8 +71,12 @@ class PolicyUses final : public policy::SilenceObserver {
  private:
   enum class Scan : std::uint8_t { kNone, kComplete, kIncomplete };
 
-  bool ShowsNeedOf(const std::string& key, const doc::Value& exception,
-                   const engine::PolicySet& set, world::PolicySources& sources) const;
+  // Each policy is given by its set and its number there.
+  using PolicyPlaces = std::vector<std::pair<const policy::FamilySet*, std::size_t>>;
+
+  // `policies` are the policies that the exception names.
+  bool ShowsNeedOf(const doc::Value& exception, const PolicyPlaces& policies,
+                   world::PolicySources& sources) const;
   std::string WhyUnneeded(const std::string& key, const doc::Value& exception) const;
   void WarnOfUnusedExceptions(const engine::PolicySet& set, world::PolicySources& sources,
                               DiagnosticSink& sink) const;
@@ -109,6 +113,7 @@ class PolicyUses final : public policy::SilenceObserver {
   std::unordered_map<const policy::PolicyInfo*, Ignored> ignored_;  // errors under Ignore
   std::map<std::string, base::Error> defaults_;  // by text, each with the first error behind it
   Scan scan_ = Scan::kNone;
+  bool has_unlisted_exceptions_ = false;  // true once a result has only counted some exceptions
   // Whether a scan sees all that a policy judges. ShowsNeedOf analyses each policy once.
   mutable std::unordered_map<const policy::PolicyInfo*, bool> shows_needs_;
   std::set<std::string, std::less<>> kinds_;

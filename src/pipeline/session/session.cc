@@ -497,6 +497,7 @@ engine::ManifestOptions Session::OptionsFor(std::vector<std::string>* warnings) 
   options.facts.operation =
       match::ParseOperation(options_.operation).value_or(match::Operation::kCreate);
   options.warnings = warnings;
+  options.lists_all_exceptions = options_.lists_all_exceptions;
   using Spelled = engine::ManifestOptions::Spelled;
   if (options_.apply.fix || options_.apply.post_renderer) {
     options.spelled_fields = Spelled::kAlways;

@@ -39,6 +39,7 @@ void Session::EvaluatePayloads(const Take& take, policy::ExpressionObserver* obs
       engine::Options options;
       options.rows = true;
       options.places = true;
+      options.lists_all_exceptions = options_.lists_all_exceptions;
       options.providers = &outlook.From(document);
       options.observer = observer;
       engine::ManifestResult result;

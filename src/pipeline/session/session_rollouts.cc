@@ -162,6 +162,7 @@ void Session::AddRollout(Visit& visit, Worker& worker) const {
   const NamespaceOverlay overlay(namespaces_, worker.outlook.providers(), visit.document,
                                  visit.hidden_limits);
   options.engine.providers = &overlay.providers();
+  options.engine.lists_all_exceptions = options_.lists_all_exceptions;
   options.engine.silences = visit.silences.is_started() ? &visit.silences : nullptr;
   options.runner = worker.outlook.runner();
   base::ArenaVector<ResultRow> rows(answer.rows.begin(), answer.rows.end(),

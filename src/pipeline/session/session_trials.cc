@@ -79,6 +79,7 @@ engine::ManifestResult Session::Try(const input::Document& document, const Trial
     options.first_validation = trial.first_validation;
     options.only = trial.only;
     options.needs_only_answer = trial.needs_only_rows;
+    options.lists_all_exceptions = false;
     if (!trial.default_namespace.empty()) options.facts.default_namespace = trial.default_namespace;
     if (!trial.for_output) options.spelled_fields = engine::ManifestOptions::Spelled::kNever;
     // These problems, like the lookup warnings below, are discarded because they are reported with

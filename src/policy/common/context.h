@@ -145,6 +145,7 @@ class RequestContext final : public cel::EvalHost {
         admits_new_manifest(outer.admits_new_manifest),
         interrupt(outer.interrupt),
         explain_failures(outer.explain_failures),
+        lists_all_exceptions(outer.lists_all_exceptions),
         observer(outer.observer),
         silences(outer.silences),
         defaulting(outer.defaulting),
@@ -168,6 +169,7 @@ class RequestContext final : public cel::EvalHost {
   const std::atomic<bool>* interrupt = nullptr;  // set from outside to end the request
   // For reports: find the member of the resource behind each failure.
   bool explain_failures = false;
+  bool lists_all_exceptions = false;       // see engine::Options
   ExpressionObserver* observer = nullptr;  // sees the expressions of policies that matched
   SilenceObserver* silences = nullptr;     // learns why policies say nothing
   PolicyTimer* timer = nullptr;

@@ -53,12 +53,19 @@ struct Status {
 enum class Outcome : std::uint8_t { kPass, kFail, kWarn, kError, kSkip };
 std::string_view OutcomeName(Outcome outcome);
 
+// If more exceptions than this are meant for other objects, a result only counts them, unless the
+// caller asks for all.
+inline constexpr std::size_t kMostUnmatchedExceptions = 3;
+
 // An exception that names a policy, and has not exempted the object from it.
 struct WithheldException {
   std::string_view text;  // "namespace/name: reason"
   // True if the exception is simply meant for other objects. It is false if the exception has
   // expired, is faulty, or matches the object but asks for more.
   bool is_mismatch = false;
+  // If this is not 0, the item stands for so many exceptions for other namespaces or names, and
+  // `text` only gives their number.
+  std::uint32_t unlisted = 0;
 
   std::string_view key() const { return text.substr(0, text.find(": ")); }
 };

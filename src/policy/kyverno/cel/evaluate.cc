@@ -13,6 +13,7 @@
 #include "policy/common/context.h"
 #include "policy/common/expression.h"
 #include "policy/common/status.h"
+#include "policy/kyverno/cel/exception_needs.h"
 #include "policy/kyverno/common/controller_requests.h"
 #include "policy/kyverno/common/exempt_containers.h"
 #include "policy/kyverno/common/objects.h"
@@ -102,6 +103,14 @@ bool AllowsSelfService(const PolicyCommon& policy) {
   return policy.self_service.is_allowed && policy.info.type->verb == Verb::kValidate;
 }
 
+// Variants without exceptions are shared with sets that are in use, and must not be written.
+void IndexExceptions(PolicyCommon& policy) {
+  if (!policy.exceptions.empty()) policy.exception_index = IndexOfExceptions(policy.exceptions);
+  if (!policy.container_exceptions.empty())
+    policy.container_exception_index = IndexOfExceptions(policy.container_exceptions);
+  for (const auto& variant : policy.variants) IndexExceptions(*variant);
+}
+
 const PolicyCommon* FindApplicable(const PolicyCommon& policy, RequestContext& context,
                                    Evaluation& out) {
   // Documents that are no objects of the API have no resource.
@@ -147,11 +156,14 @@ const PolicyCommon* Applicable(const PolicyCommon& policy, RequestContext& conte
 }
 
 Grants AskExceptions(const PolicyCommon& policy, std::span<const Attached> exceptions,
-                     Effect effect, Activation& activation, RequestContext& context) {
+                     const ExceptionNumbers& asked, Effect effect, Activation& activation,
+                     RequestContext& context) {
   // Variables may read `exceptions`, so the policy computes them again once those are known.
   std::optional<Activation> with_variables;
-  if (std::ranges::any_of(exceptions,
-                          [](const Attached& one) { return !one.form().controls.empty(); })) {
+  const auto has_controls = [&](std::uint32_t one) {
+    return !exceptions[one].form().controls.empty();
+  };
+  if (std::ranges::any_of(asked, has_controls)) {
     with_variables.emplace(policy, context);
     with_variables->BindAs(activation);
     with_variables->BindExceptions({}, {});
@@ -166,13 +178,19 @@ Grants AskExceptions(const PolicyCommon& policy, std::span<const Attached> excep
                          .policy = &policy,
                          .terms = policy.self_service,
                          .with_variables = with_variables ? &*with_variables : nullptr};
-  return kyverno::Evaluate(exceptions, rules, activation, context.arena);
+  return kyverno::Evaluate(exceptions, asked, rules, activation, context.arena);
 }
 
 Grants GrantsOf(const PolicyCommon& policy, Effect effect, Activation& activation,
                 RequestContext& context, Evaluation& out) {
   if (policy.exceptions.empty()) return Grants(context.arena);
-  Grants grants = AskExceptions(policy, policy.exceptions, effect, activation, context);
+  const ExceptionIndex& index = policy.exception_index;
+  const IndexedValues values = IndexedValuesOf(activation, index);
+  const ExceptionNumbers asked = context.explain_failures
+                                     ? index.FindExplained(values, cel::NowOf(&context), context)
+                                     : index.Find(values, context);
+  Grants grants = AskExceptions(policy, policy.exceptions, asked, effect, activation, context);
+  if (context.explain_failures) AddUnlistedExceptions(index.CountUnlisted(asked), grants.withheld);
   // What narrows the policy leaves no mark on its result.
   if (grants.full) {
     for (const PolicyException* exception : grants.granted) {
@@ -259,6 +277,7 @@ void AddRow(const PolicyCommon& policy, const PolicyInfo& info, const Evaluation
 
 KindSet::KindSet(PolicyList policies, Phase phase) : policies_(std::move(policies)), phase_(phase) {
   for (const auto& policy : policies_) {
+    IndexExceptions(*policy);
     PolicyInfo& info = policy->info;
     for (const auto* list : {&policy->exceptions, &policy->container_exceptions}) {
       for (const Attached& attached : *list) {

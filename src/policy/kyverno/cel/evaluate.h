@@ -143,9 +143,10 @@ struct Evaluation {
 const PolicyCommon* Applicable(const PolicyCommon& policy, RequestContext& context,
                                Evaluation& out);
 
-// What these exceptions of the policy grant.
+// What the policy's exceptions at the positions `asked` grant.
 Grants AskExceptions(const PolicyCommon& policy, std::span<const Attached> exceptions,
-                     Effect effect, Activation& activation, RequestContext& context);
+                     const ExceptionNumbers& asked, Effect effect, Activation& activation,
+                     RequestContext& context);
 // What its exceptions for whole objects grant. What the row of a report tells of them goes to
 // `out`.
 Grants GrantsOf(const PolicyCommon& policy, Effect effect, Activation& activation,

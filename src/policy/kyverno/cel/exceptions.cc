@@ -499,12 +499,13 @@ void Withhold(const Attached& attached, Attempt result, std::string_view text,
 
 }  // namespace
 
-Grants Evaluate(std::span<const Attached> exceptions, const GrantRules& rules,
-                PolicyActivation& activation, base::Arena& arena) {
+Grants Evaluate(std::span<const Attached> exceptions, std::span<const std::uint32_t> asked,
+                const GrantRules& rules, PolicyActivation& activation, base::Arena& arena) {
   Grants out(arena);
   std::int64_t best_priority = 0;
   TenantBudget budget;
-  for (const Attached& attached : exceptions) {
+  for (const std::uint32_t number : asked) {
+    const Attached& attached = exceptions[number];
     const PolicyException& exception = *attached.exception;
     if (rules.context != nullptr && !exception.scope.Covers(rules.context->request)) continue;
     // Even the list of their errors would be the policy's memory.

@@ -174,9 +174,9 @@ struct Grants {
   WithheldList withheld;  // of all that grant nothing
 };
 
-// `exceptions` refer to the policy.
-Grants Evaluate(std::span<const Attached> exceptions, const GrantRules& rules,
-                PolicyActivation& activation, base::Arena& arena);
+// `exceptions` refer to the policy. Only those at the positions `asked` are evaluated.
+Grants Evaluate(std::span<const Attached> exceptions, std::span<const std::uint32_t> asked,
+                const GrantRules& rules, PolicyActivation& activation, base::Arena& arena);
 
 }  // namespace portcullis::policy::kyverno
 

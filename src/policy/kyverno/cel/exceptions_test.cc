@@ -136,19 +136,21 @@ TEST(Grants, PriorityChoosesTheResult) {
   RequestContext context(request, providers, nullptr, arena);
   Activation activation(policy, context);
   GrantRules rules;
-  const Grants grants = Evaluate(attached, rules, activation, arena);
+  const std::uint32_t all[] = {0, 1, 2};
+  const Grants grants = Evaluate(attached, all, rules, activation, arena);
   EXPECT_TRUE(grants.full);
   EXPECT_TRUE(grants.report_pass);
   EXPECT_EQ(grants.granted.size(), 3U);
 
   // Images that the policy does not read exempt nothing, and stop a policy that writes.
-  const std::span<const Attached> last(&attached[2], 1);
-  EXPECT_FALSE(Evaluate(last, rules, activation, arena).full);
-  EXPECT_EQ(Evaluate(last, rules, activation, arena).stopped_by, nullptr);
+  const std::uint32_t last[] = {2};
+  EXPECT_FALSE(Evaluate(attached, last, rules, activation, arena).full);
+  EXPECT_EQ(Evaluate(attached, last, rules, activation, arena).stopped_by, nullptr);
   rules.effect = Effect::kWrites;
-  EXPECT_EQ(Evaluate(last, rules, activation, arena).stopped_by, attached[2].exception.get());
+  EXPECT_EQ(Evaluate(attached, last, rules, activation, arena).stopped_by,
+            attached[2].exception.get());
   rules.read.images = true;
-  EXPECT_EQ(Evaluate(last, rules, activation, arena).stopped_by, nullptr);
+  EXPECT_EQ(Evaluate(attached, last, rules, activation, arena).stopped_by, nullptr);
 }
 
 }  // namespace

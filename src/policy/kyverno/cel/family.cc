@@ -103,10 +103,11 @@ struct Kind {
 };
 
 // Lists exceptions under each policy name that they refer to.
-using ExceptionIndex = std::map<std::string_view, std::vector<std::shared_ptr<PolicyException>>>;
+using ExceptionsByPolicy =
+    std::map<std::string_view, std::vector<std::shared_ptr<PolicyException>>>;
 
-ExceptionIndex ByPolicyName(std::span<const std::shared_ptr<PolicyException>> exceptions) {
-  ExceptionIndex out;
+ExceptionsByPolicy ByPolicyName(std::span<const std::shared_ptr<PolicyException>> exceptions) {
+  ExceptionsByPolicy out;
   for (const auto& exception : exceptions) {
     for (const PolicyRef& ref : exception->refs) {
       auto& list = out[ref.name];
@@ -116,7 +117,7 @@ ExceptionIndex ByPolicyName(std::span<const std::shared_ptr<PolicyException>> ex
   return out;
 }
 
-std::span<const std::shared_ptr<PolicyException>> Naming(const ExceptionIndex& index,
+std::span<const std::shared_ptr<PolicyException>> Naming(const ExceptionsByPolicy& index,
                                                          std::string_view name) {
   const auto found = index.find(name);
   if (found == index.end()) return {};
@@ -542,9 +543,9 @@ class KyvernoLoader final : public FamilyLoader {
   std::vector<std::shared_ptr<PolicyException>> untrusted_exceptions_;  // see ExceptionUse
   // Finish makes these, so that it need not compare each exception with each policy.
   std::set<std::pair<std::string, std::string>> names_;  // the kind and name of each policy
-  ExceptionIndex exceptions_by_name_;
-  ExceptionIndex invalid_by_name_;
-  ExceptionIndex untrusted_by_name_;
+  ExceptionsByPolicy exceptions_by_name_;
+  ExceptionsByPolicy invalid_by_name_;
+  ExceptionsByPolicy untrusted_by_name_;
 };
 
 }  // namespace

@@ -25,6 +25,7 @@
 #include "policy/common/family.h"
 #include "policy/kyverno/cel/exceptions.h"
 #include "policy/kyverno/cel/fields.h"
+#include "policy/kyverno/common/exception_index.h"
 
 namespace portcullis::policy::kyverno {
 
@@ -62,6 +63,9 @@ struct PolicyCommon {
   ExceptionLists exception_lists;    // that its expressions read
   std::vector<Attached> exceptions;  // that refer to it, by key
   std::vector<Attached> container_exceptions;
+  // The set makes the two indexes, once all exceptions are attached.
+  ExceptionIndex exception_index;
+  ExceptionIndex container_exception_index;
   SelfService self_service;
   // An expression reads `resource` or `globalContext`, or it changes existing objects.
   bool looks_up_objects = false;

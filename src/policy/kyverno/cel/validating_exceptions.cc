@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "policy/kyverno/cel/exception_needs.h"
 #include "policy/kyverno/common/other_images.h"
 #include "policy/kyverno/common/report.h"
 
@@ -33,14 +34,20 @@ Evaluation EvaluateWithoutContainers(
     const PolicyCommon& policy, RequestContext& context,
     absl::FunctionRef<Evaluation(RequestContext&, const LeaveOutContainers*)> evaluate) {
   const PolicyCommon& rule = RuleForKind(policy, context.request);
-  ExceptionScopes exceptions;
-  for (const Attached& attached : rule.container_exceptions)
-    exceptions.push_back(&attached.exception->scope);
+  const ExceptionIndex& index = rule.container_exception_index;
+  const auto exceptions = [&] {
+    ExceptionScopes scopes;
+    for (const std::uint32_t number : index.FindCovering(context))
+      scopes.push_back(&rule.container_exceptions[number].exception->scope);
+    return scopes;
+  };
   std::optional<Grants> grants;  // the exceptions granted for the unchanged request
   const auto grant = [&](RequestContext& request) {
     Activation activation(rule, request);
-    const Grants found =
-        AskExceptions(rule, rule.container_exceptions, Effect::kAdmits, activation, request);
+    const IndexedValues values =
+        request.explain_failures ? IndexedValues() : IndexedValuesOf(activation, index);
+    const Grants found = AskExceptions(rule, rule.container_exceptions, index.Find(values, request),
+                                       Effect::kAdmits, activation, request);
     ExceptionScopes granted;
     for (const PolicyException* exception : found.granted) granted.push_back(&exception->scope);
     if (!grants) grants.emplace(found);
@@ -54,7 +61,8 @@ Evaluation EvaluateWithoutContainers(
         return result.matched ? RuleOutcome{result.outcome, result.message} : RuleOutcome();
       });
   Evaluation out = std::move(results[decision.evaluation]);
-  if (out.outcome == Outcome::kFail) ExplainOtherImages(exceptions, context, out.withheld);
+  if (out.outcome == Outcome::kFail && context.explain_failures)
+    ExplainOtherImages(exceptions(), context, out.withheld);
   if (!grants) return out;
   base::Arena& arena = context.arena;
   const TextList keys = decision.Exceptions(arena);

@@ -185,10 +185,12 @@ class CleanupRun {
   std::string_view Objection() {
     using State = ExceptionAnswer::State;
     const ExceptedRule rule{{}, {}, true, false};
-    for (const auto& exception : policy_.exceptions) {
+    const Subject subject = SubjectOf(request_, kNobody);
+    for (const std::uint32_t number :
+         policy_.exception_index.Find(IndexedValuesOf(subject), request_)) {
+      const auto& exception = policy_.exceptions[number];
       TenantBudget unused;
-      const ExceptionAnswer answer =
-          Ask(*exception, rule, SubjectOf(request_, kNobody), context_, unused);
+      const ExceptionAnswer answer = Ask(*exception, rule, subject, context_, unused);
       if (answer.state == State::kNotMatched) continue;
       return StoppedBy(*exception,
                        answer.state == State::kApplies

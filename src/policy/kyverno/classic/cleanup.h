@@ -44,7 +44,8 @@ struct CleanupPolicy {
   ContextEntries entries;
   Conditions conditions;
   // Those that name it. The kind has no exceptions, so one that matches stops the deletion.
-  std::vector<std::shared_ptr<const Exception>> exceptions;
+  Exceptions exceptions;
+  ExceptionIndex exception_index;  // made by the set
   bool looks_up_objects = false;
 };
 
@@ -67,7 +68,10 @@ std::vector<LoadReport::Note> DisableEmptiedFilters(const doc::Value& document,
 class CleanupSet final : public FamilySet {
  public:
   explicit CleanupSet(std::vector<std::unique_ptr<CleanupPolicy>> policies)
-      : policies_(std::move(policies)) {}
+      : policies_(std::move(policies)) {
+    for (const auto& policy : policies_)
+      policy->exception_index = IndexOfExceptions(policy->exceptions);
+  }
 
   std::size_t size() const override { return policies_.size(); }
   const PolicyInfo& info(std::size_t policy) const override { return policies_[policy]->info; }

@@ -85,6 +85,19 @@ std::shared_ptr<Exception> LoadInvalidException(const Value& object, base::Arena
   return out;
 }
 
+ExceptionIndex IndexOfExceptions(const Exceptions& exceptions) {
+  std::vector<ExceptionIndex::Entry> entries;
+  entries.reserve(exceptions.size());
+  for (const auto& exception : exceptions) {
+    // If the Namespace cannot be read, a selector makes the exception fail for every name.
+    const bool may_fail =
+        std::ranges::any_of(exception->match.filters(), &Filter::has_namespace_selector);
+    const bool is_narrow = exception->has_match && !may_fail;
+    entries.push_back({&exception->scope, is_narrow ? exception->match.Needs() : ExceptionNeeds()});
+  }
+  return ExceptionIndex(std::move(entries));
+}
+
 namespace {
 
 // Why the labels that a namespaceSelector of the exception needs cannot be read; empty if they can.
@@ -167,24 +180,32 @@ std::string_view StoppedBy(const Exception& exception, std::string_view why, bas
   return arena.Join({"stopped by PolicyException ", exception.Key(), ": ", why});
 }
 
-WithheldList WithheldExceptions(std::span<const std::shared_ptr<const Exception>> exceptions,
-                                const ExceptedRule& rule, std::span<const std::string_view> named,
-                                const Subject& subject, Context& context) {
+WithheldList WithheldExceptions(const Exceptions& exceptions, const ExceptionIndex& index,
+                                std::size_t unscoped, const ExceptedRule& rule,
+                                std::span<const std::string_view> named, const Subject& subject,
+                                Context& context) {
   base::Arena& arena = context.arena();
   WithheldList out{base::ArenaAllocator<WithheldException>(arena)};
   TenantBudget budget;
-  for (const auto& exception : exceptions) {
+  std::size_t unlisted = unscoped;
+  for (const std::uint32_t number :
+       index.FindExplained(IndexedValuesOf(subject), /*now_ns=*/0, context.request())) {
+    const auto& exception = exceptions[number];
     if (!exception->scope.Covers(context.request().request)) continue;
+    const auto is_named = [&](std::string_view name) {
+      return exception->Names(rule.policy, name);
+    };
+    const bool names_rule = is_named(rule.name);
+    const auto other = names_rule ? named.end() : std::ranges::find_if(named, is_named);
+    if (!names_rule && other == named.end()) continue;
+    if (!exception->scope.only_validates()) --unlisted;
     const auto ask = [&] { return Ask(*exception, rule, subject, context, budget, true); };
     const auto say = [&](const ExceptionAnswer& answer,
                          std::initializer_list<std::string_view> why) {
       out.push_back({.text = arena.Join({exception->Key(), ": ", arena.Join(why)}),
                      .is_mismatch = answer.state == ExceptionAnswer::State::kNotMatched});
     };
-    if (!exception->Names(rule.policy, rule.name)) {
-      const auto other = std::ranges::find_if(
-          named, [&](std::string_view name) { return exception->Names(rule.policy, name); });
-      if (other == named.end()) continue;
+    if (!names_rule) {
       say(ask(), {"it names the rule ", *other, ", which for a ", subject.kind.kind, " is called ",
                   rule.name});
       continue;
@@ -192,6 +213,7 @@ WithheldList WithheldExceptions(std::span<const std::shared_ptr<const Exception>
     const ExceptionAnswer answer = ask();
     if (answer.state != ExceptionAnswer::State::kApplies) say(answer, {answer.why});
   }
+  AddUnlistedExceptions(unlisted, out);
   return out;
 }
 

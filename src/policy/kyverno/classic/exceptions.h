@@ -4,6 +4,7 @@
 // PolicyExceptions of kyverno.io: which objects a rule leaves alone (docs/spec/kyverno-classic.md
 // 12). An exception never changes once it is loaded, and is shared by threads.
 
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <span>
@@ -20,6 +21,7 @@
 #include "policy/kyverno/classic/conditions.h"
 #include "policy/kyverno/classic/context.h"
 #include "policy/kyverno/classic/match.h"
+#include "policy/kyverno/common/exception_index.h"
 #include "policy/kyverno/common/exception_scope.h"
 #include "policy/kyverno/common/tenant_budget.h"
 
@@ -57,6 +59,10 @@ std::shared_ptr<Exception> LoadException(const doc::Value& object, base::Arena& 
 std::shared_ptr<Exception> LoadInvalidException(const doc::Value& object, base::Arena& arena,
                                                 const base::ErrorList& errors, ExceptionUse use);
 
+using Exceptions = std::vector<std::shared_ptr<const Exception>>;
+
+ExceptionIndex IndexOfExceptions(const Exceptions& exceptions);
+
 // The rule that exceptions are asked about.
 struct ExceptedRule {
   std::string_view policy;
@@ -88,9 +94,11 @@ std::string_view StoppedBy(const Exception& exception, std::string_view why, bas
 
 // Why those that are about this rule do not excuse the object: "namespace/name: reason". `named`:
 // what else the rule is called for other kinds of objects, for exceptions that name that instead.
-WithheldList WithheldExceptions(std::span<const std::shared_ptr<const Exception>> exceptions,
-                                const ExceptedRule& rule, std::span<const std::string_view> named,
-                                const Subject& subject, Context& context);
+// `unscoped` is the number of exceptions that have one of these names and cover every namespace.
+WithheldList WithheldExceptions(const Exceptions& exceptions, const ExceptionIndex& index,
+                                std::size_t unscoped, const ExceptedRule& rule,
+                                std::span<const std::string_view> named, const Subject& subject,
+                                Context& context);
 
 // "namespace/name, namespace/name".
 std::string KeysOf(std::span<const Exception* const> exceptions);

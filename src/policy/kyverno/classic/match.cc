@@ -224,6 +224,22 @@ std::string_view NameOf(const Value& object) {
   return name.empty() ? MetadataText(object, "generateName") : name;
 }
 
+// Returns the name that `namespaces` is compared with.
+std::string_view NamespaceNameOf(const Subject& subject) {
+  return MetadataText(subject.object, IsNamespace(subject) ? "name" : "namespace");
+}
+
+// A text with wildcards needs at least the part before the first of them.
+std::vector<ExceptionNeeds::Text> NeededTexts(const std::vector<std::string>& patterns) {
+  std::vector<ExceptionNeeds::Text> out;
+  for (const std::string& text : patterns) {
+    const std::size_t wildcard = text.find_first_of("*?");
+    if (wildcard == 0) return {};
+    out.push_back({text.substr(0, wildcard), wildcard != std::string::npos});
+  }
+  return out;
+}
+
 bool NamespaceSelected(const Filter& filter, const Subject& subject, const MatchRules& rules) {
   if (IsNamespace(subject)) {
     return rules.namespaces_by_own_labels
@@ -281,11 +297,8 @@ std::string_view FirstMismatch(const Filter& filter, const Subject& subject,
   }
   if (!filter.kinds.empty() && !KindMatches(filter, subject)) return "kinds";
   if (!filter.names.empty() && !MatchesAny(filter.names, NameOf(subject.object))) return "names";
-  if (!filter.namespaces.empty()) {
-    const std::string_view name =
-        MetadataText(subject.object, IsNamespace(subject) ? "name" : "namespace");
-    if (!MatchesAny(filter.namespaces, name)) return "namespaces";
-  }
+  if (!filter.namespaces.empty() && !MatchesAny(filter.namespaces, NamespaceNameOf(subject)))
+    return "namespaces";
   if (!filter.annotations.empty()) {
     const Value actual = Metadata(subject.object, "annotations");
     for (const auto& [key, value] : filter.annotations) {
@@ -340,10 +353,8 @@ std::string Explain(const Filter& filter, const Subject& subject, std::string_vi
     return sides(KindsText(filter), actual);
   }
   if (attribute == "names") return sides(base::Join(filter.names), NameOf(subject.object));
-  if (attribute == "namespaces") {
-    return sides(base::Join(filter.namespaces),
-                 MetadataText(subject.object, IsNamespace(subject) ? "name" : "namespace"));
-  }
+  if (attribute == "namespaces")
+    return sides(base::Join(filter.namespaces), NamespaceNameOf(subject));
   if (attribute == "annotations") {
     std::vector<std::string> wanted;
     for (const auto& [key, value] : filter.annotations) wanted.push_back(key + "=" + value);
@@ -439,6 +450,28 @@ bool Block::Excludes(const Subject& subject, const MatchRules& rules, std::strin
     *why = "any[" + std::to_string(found - filters_.begin()) + "]";
   }
   return found != filters_.end();
+}
+
+ExceptionNeeds Block::Needs() const {
+  ExceptionNeeds out;
+  for (const Filter& filter : filters_) {
+    ExceptionNeeds own;
+    own.fields[kObjectNamespace] = NeededTexts(filter.namespaces);
+    own.fields[kObjectName] = NeededTexts(filter.names);
+    if (form_ == Form::kAll || &filter == filters_.data()) {
+      out.And(own);
+    } else {
+      out.Or(own);
+    }
+  }
+  return out;
+}
+
+IndexedValues IndexedValuesOf(const Subject& subject) {
+  IndexedValues out;
+  out[kObjectNamespace] = NamespaceNameOf(subject);
+  out[kObjectName] = NameOf(subject.object);
+  return out;
 }
 
 void AddToIndex(const Block& block, IndexEntry& entry) {

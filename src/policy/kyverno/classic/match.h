@@ -21,6 +21,7 @@
 #include "match/match_resources.h"
 #include "match/request.h"
 #include "policy/common/family.h"
+#include "policy/kyverno/common/exception_index.h"
 #include "provider/providers.h"
 
 namespace portcullis::policy::kyverno::classic {
@@ -119,6 +120,9 @@ class Block {
   // Whether a filter has the kind and the operation of the request.
   bool NamesRequest(const Subject& subject) const;
 
+  // Returns the namespaces and names without which Matches is false.
+  ExceptionNeeds Needs() const;
+
   std::span<const Filter> filters() const { return filters_; }
   // Only while the policy is loaded.
   std::span<Filter> mutable_filters() { return filters_; }
@@ -128,6 +132,9 @@ class Block {
   Form form_ = Form::kNone;
   std::vector<Filter> filters_;
 };
+
+// Returns the namespace and the name that filters compare, for Block::Needs.
+IndexedValues IndexedValuesOf(const Subject& subject);
 
 // What the index has to know of the requests that `block` matches.
 void AddToIndex(const Block& block, IndexEntry& entry);

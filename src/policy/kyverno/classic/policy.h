@@ -5,7 +5,9 @@
 // policy with its settings, its rules with what they are about, and the body of each rule, which
 // does the work. Nothing here changes once a policy is loaded, and all of it is shared by threads.
 
+#include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -159,8 +161,14 @@ struct Policy {
   std::vector<ActionOverride> overrides;
   RequestConditions request_conditions;
   std::vector<std::shared_ptr<const Rule>> rules;
-  std::vector<std::shared_ptr<const Exception>> exceptions;  // that name the policy
-  std::vector<std::shared_ptr<const Exception>> container_exceptions;
+  Exceptions exceptions;  // that name the policy
+  Exceptions container_exceptions;
+  // The set makes the next three members, once all exceptions are attached.
+  ExceptionIndex exception_index;
+  ExceptionIndex container_exception_index;
+  // For each rule as its author wrote it, how many of `exceptions` cover every namespace, and name
+  // that rule or one that autogen has made of it.
+  std::map<std::size_t, std::size_t> unscoped_exceptions;
   SelfService self_service;
   bool looks_up_objects = false;
   std::vector<LoadReport::Param> params;  // of `validate.cel`

@@ -415,7 +415,9 @@ bool PolicyRun::Excuse(RuleRun& run, const Subject& subject, RuleResults& out, T
   base::ArenaVector<const Exception*> applicable{base::ArenaAllocator<const Exception*>(arena)};
   std::optional<RuleResult> stop;
   TenantBudget budget;
-  for (const auto& exception : policy_.exceptions) {
+  for (const std::uint32_t number :
+       policy_.exception_index.Find(IndexedValuesOf(subject), request_)) {
+    const auto& exception = policy_.exceptions[number];
     if (!exception->Names(rule.policy, rule.name)) continue;
     const ExceptionAnswer answer = Ask(*exception, rule, subject, context_, budget);
     if (answer.state == State::kApplies) {
@@ -463,8 +465,11 @@ void PolicyRun::ExplainExceptions(const Rule& rule, const Subject& subject, Rule
     const bool same = other->computed.source == rule.computed.source;
     if (same && other->name != rule.name) named.push_back(other->name);
   }
+  const auto unscoped = policy_.unscoped_exceptions.find(rule.computed.source);
   const WithheldList withheld =
-      WithheldExceptions(policy_.exceptions, AsExcepted(rule), named, subject, context_);
+      WithheldExceptions(policy_.exceptions, policy_.exception_index,
+                         unscoped == policy_.unscoped_exceptions.end() ? 0 : unscoped->second,
+                         AsExcepted(rule), named, subject, context_);
   for (RuleResult& result : out) result.withheld = withheld;
 }
 
@@ -480,7 +485,9 @@ bool AddExceptionsOfOldObject(RuleRun& before, const Subject& subject,
                           .takes_controls = true,
                           .terms = before.policy.self_service};
   TenantBudget budget;
-  for (const auto& exception : before.policy.exceptions) {
+  for (const std::uint32_t number :
+       before.policy.exception_index.Find(IndexedValuesOf(subject), before.request)) {
+    const auto& exception = before.policy.exceptions[number];
     if (!exception->Names(rule.policy, rule.name) ||
         Ask(*exception, rule, subject, before.context, budget).state !=
             ExceptionAnswer::State::kApplies)

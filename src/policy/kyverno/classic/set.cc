@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 
 #include "apiserver/convert.h"
 #include "policy/kyverno/classic/answer.h"
@@ -52,12 +53,27 @@ bool SelectsNamespaces(const Policy& policy) {
   });
 }
 
+void IndexExceptions(Policy& policy) {
+  policy.exception_index = IndexOfExceptions(policy.exceptions);
+  policy.container_exception_index = IndexOfExceptions(policy.container_exceptions);
+  const std::string key = policy.Key();
+  for (const auto& exception : policy.exceptions) {
+    if (exception->scope.only_validates()) continue;
+    std::set<std::size_t> sources;
+    for (const auto& rule : policy.rules) {
+      if (exception->Names(key, rule->name)) sources.insert(rule->computed.source);
+    }
+    for (const std::size_t source : sources) ++policy.unscoped_exceptions[source];
+  }
+}
+
 }  // namespace
 
 ClassicSet::ClassicSet(std::vector<std::unique_ptr<Policy>> policies, base::ErrorList notes)
     : policies_(std::move(policies)), notes_(std::move(notes)) {
   for (const auto& policy : policies_) {
     for (const auto& rule : policy->rules) kinds_ |= 1U << static_cast<unsigned>(rule->kind);
+    IndexExceptions(*policy);
     PolicyInfo& info = policy->info;
     for (const auto* list : {&policy->exceptions, &policy->container_exceptions}) {
       for (const auto& exception : *list) {

@@ -23,24 +23,18 @@ class RepeatedValidation {
  public:
   RepeatedValidation(const Policy& policy, const Rule& rule, Context& variables,
                      RequestContext& context)
-      : policy_(policy), rule_(rule), variables_(variables), context_(context) {
-    // An exception that names the original Pod rule also covers its autogen rules, because a Pod
-    // and its controller have the same containers.
-    const auto own = std::ranges::find_if(policy.rules, [&](const auto& other) {
-      return other->computed.source == rule.computed.source && !other->computed.generated;
-    });
-    for (const auto& exception : policy.container_exceptions) {
-      if (exception->Names(key_, rule.name) ||
-          (own != policy.rules.end() && exception->Names(key_, (*own)->name)))
-        exceptions_.push_back(exception.get());
-    }
-  }
+      : policy_(policy), rule_(rule), variables_(variables), context_(context) {}
 
   // Evaluates the rule, and adds its result to `out` if there is one. Returns true if the rule
   // applied, which `applyRules: One` needs to know.
   bool Run(RuleAnswers& out) {
-    ExceptionScopes scopes;
-    for (const Exception* exception : exceptions_) scopes.push_back(&exception->scope);
+    const auto scopes = [this] {
+      ExceptionScopes found;
+      for (const Exception* exception :
+           NamingRule(policy_.container_exception_index.FindCovering(context_)))
+        found.push_back(&exception->scope);
+      return found;
+    };
     std::vector<std::optional<RuleResult>> results;
     const ContainerDecision decision = DecideWithoutContainers(
         context_, policy_.self_service, scopes,
@@ -55,13 +49,31 @@ class RepeatedValidation {
       ClearUsedIfUnneeded(*result);
     if (decision.is_exempt()) result = RuleResult::Of(Outcome::kSkip, {});
     if (!result) return false;
-    if (result->outcome == Outcome::kFail) ExplainOtherImages(scopes, context_, withheld_);
+    if (result->outcome == Outcome::kFail && context_.explain_failures)
+      ExplainOtherImages(scopes(), context_, withheld_);
     Describe(decision, *result);
     out.push_back({&rule_, *result});
     return decision.outcome == Outcome::kPass || decision.outcome == Outcome::kFail;
   }
 
  private:
+  // Returns the container exceptions among `numbers` that are about the rule. An exception that
+  // names the original Pod rule also covers its autogen rules, because a Pod and its controller
+  // have the same containers.
+  std::vector<const Exception*> NamingRule(const ExceptionNumbers& numbers) const {
+    const auto own = std::ranges::find_if(policy_.rules, [this](const auto& other) {
+      return other->computed.source == rule_.computed.source && !other->computed.generated;
+    });
+    std::vector<const Exception*> out;
+    for (const std::uint32_t number : numbers) {
+      const Exception& exception = *policy_.container_exceptions[number];
+      if (exception.Names(key_, rule_.name) ||
+          (own != policy_.rules.end() && exception.Names(key_, (*own)->name)))
+        out.push_back(&exception);
+    }
+    return out;
+  }
+
   std::optional<RuleResult> Evaluate(RequestContext& request, bool with_exceptions,
                                      const LeaveOutContainers* leave_out = nullptr) {
     std::optional<Context> own;
@@ -85,7 +97,9 @@ class RepeatedValidation {
     const bool explains = request.explain_failures;
     ExceptionScopes granted;
     TenantBudget budget;
-    for (const Exception* exception : exceptions_) {
+    const IndexedValues values = explains ? IndexedValues() : IndexedValuesOf(subject);
+    for (const Exception* exception :
+         NamingRule(policy_.container_exception_index.Find(values, request))) {
       const ExceptionAnswer answer = Ask(*exception, rule, subject, variables, budget, explains);
       if (answer.state == ExceptionAnswer::State::kApplies) {
         granted.push_back(&exception->scope);
@@ -146,7 +160,6 @@ class RepeatedValidation {
   Context& variables_;
   RequestContext& context_;
   const std::string key_ = policy_.Key();
-  std::vector<const Exception*> exceptions_;
   TextList errors_{base::ArenaAllocator<std::string_view>(context_.arena)};
   WithheldList withheld_{base::ArenaAllocator<WithheldException>(context_.arena)};
 };

@@ -142,23 +142,21 @@ match::AdmissionRequest CreationOf(const Value& object, match::AdmissionRequest 
 // is "granted" if its conditions hold for the request.
 class ContainerJudge {
  public:
-  ContainerJudge(RequestContext& context, const ExceptionScopes& exceptions, RuleEvaluator evaluate)
-      : context_(context), request_(context.request), evaluate_(evaluate) {
-    for (const ExceptionScope* exception : exceptions) {
-      if (exception->Covers(request_)) named_.push_back(exception);
-    }
-  }
+  ContainerJudge(RequestContext& context, RuleEvaluator evaluate)
+      : context_(context), request_(context.request), evaluate_(evaluate) {}
 
   // Evaluates the rule as often as needed, and returns the result that counts. If `rejudged` names
   // a container, an update is also validated as a creation, whatever the exceptions are.
-  ContainerDecision Decide(absl::FunctionRef<ExceptionScopes(RequestContext&)> grant,
+  ContainerDecision Decide(absl::FunctionRef<ExceptionScopes()> exceptions,
+                           absl::FunctionRef<ExceptionScopes(RequestContext&)> grant,
                            std::string_view rejudged) {
     ContainerDecision real = Record(evaluate_(context_, nullptr));
     const bool is_update = request_.object.is_map() && request_.old_object.is_map();
+    if (is_update || FailsOrErrs(real.outcome)) named_ = exceptions();
+    std::erase_if(named_, [this](const ExceptionScope* one) { return !one->Covers(request_); });
     const auto is_named = [&](const Value& one) { return FirstThatNames(named_, one) != nullptr; };
-    const bool may_exempt =
-        !named_.empty() && (is_update || FailsOrErrs(real.outcome)) &&
-        (HasContainer(request_.object, is_named) || HasContainer(request_.old_object, is_named));
+    const bool may_exempt = !named_.empty() && (HasContainer(request_.object, is_named) ||
+                                                HasContainer(request_.old_object, is_named));
     if (!may_exempt && rejudged.empty()) return real;
     granted_ = CallWithRequest(request_, grant);
     if (!is_update) return Exempt(real, request_);
@@ -421,11 +419,11 @@ std::string_view RejudgedContainer(const SelfService& terms,
 }
 
 ContainerDecision DecideWithoutContainers(RequestContext& context, const SelfService& terms,
-                                          const ExceptionScopes& exceptions,
+                                          absl::FunctionRef<ExceptionScopes()> exceptions,
                                           absl::FunctionRef<ExceptionScopes(RequestContext&)> grant,
                                           RuleEvaluator evaluate) {
-  return ContainerJudge(context, exceptions, evaluate)
-      .Decide(grant, RejudgedContainer(terms, context.request));
+  return ContainerJudge(context, evaluate)
+      .Decide(exceptions, grant, RejudgedContainer(terms, context.request));
 }
 
 bool HasAnchorOnContainers(const Value& pattern) {

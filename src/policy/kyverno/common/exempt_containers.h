@@ -82,11 +82,11 @@ struct ContainerDecision {
 std::string_view RejudgedContainer(const SelfService& terms,
                                    const match::AdmissionRequest& request);
 
-// Evaluates a rule with its container exceptions, and chooses the result. `exceptions` are all
-// exceptions that name the rule, and `grant` returns those whose conditions hold for a request. The
-// first call of `evaluate` gets `context` itself.
+// Evaluates a rule with its container exceptions, and chooses the result. `exceptions` returns
+// the exceptions that name the rule and may cover the request's namespace, and `grant` returns
+// those whose conditions hold for a request. The first call of `evaluate` gets `context` itself.
 ContainerDecision DecideWithoutContainers(RequestContext& context, const SelfService& terms,
-                                          const ExceptionScopes& exceptions,
+                                          absl::FunctionRef<ExceptionScopes()> exceptions,
                                           absl::FunctionRef<ExceptionScopes(RequestContext&)> grant,
                                           RuleEvaluator evaluate);
 

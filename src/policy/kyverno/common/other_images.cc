@@ -40,7 +40,7 @@ std::string ImageOfSelector(const ContainerSelector& selector) {
 
 void ExplainOtherImages(std::span<const ExceptionScope* const> exceptions,
                         const RequestContext& context, WithheldList& withheld) {
-  if (!context.explain_failures || exceptions.empty()) return;
+  if (exceptions.empty()) return;
   const std::vector<doc::Value> containers = ContainersOfWorkload(context.request.object);
   for (const ExceptionScope* exception : exceptions) {
     if (!exception->Covers(context.request)) continue;

@@ -13,7 +13,7 @@
 namespace portcullis::policy::kyverno {
 
 // Adds "namespace/name: reason" to `withheld` for each container that an exception is meant for,
-// but whose image does not match. It adds nothing unless `context.explain_failures` is set.
+// but whose image does not match.
 void ExplainOtherImages(std::span<const ExceptionScope* const> exceptions,
                         const RequestContext& context, WithheldList& withheld);
 
