@@ -22,13 +22,7 @@ INLINE_CODE = re.compile(r"<code>[^<]*</code>(?!</pre>)")
 FLAG = re.compile(r"(?<=[> ])--?[a-z][a-z\d-]*")
 MERMAID = "assets/mermaid/dist/mermaid.min.js"
 # Long lists and program listings match most queries, so the search ranks them below the pages that explain.
-LISTS = {
-    "docs/differences.md",
-    "docs/upgrading.md",
-    "docs/reference/early-upgrades.md",
-    "docs/reference/flags.md",
-    "docs/reference/embedding.md",
-}
+LISTS = {"docs/differences.md", "docs/upgrading.md", "docs/reference/flags.md", "docs/reference/embedding.md"}
 INDEXES = {"docs/README.md", "docs/more-permissive.md"}
 # These notes on Kubernetes and Kyverno are for contributors. A user could take them for a description of Portcullis.
 LEFT_OUT = "docs/spec/"
