@@ -1,6 +1,6 @@
-"""Every line of tests/data/compatibility/interface*.txt, which earlier releases printed, holds for the binary named by PORTCULLIS.
+"""Every line of tests/data/compatibility/interface.txt, which the last release printed, holds for the binary named by PORTCULLIS.
 
-Additions and reworded messages are allowed. Run as a script, it prints the lines of this binary that no file has yet.
+Additions and reworded messages are allowed. Run as a script, it prints that file for this binary.
 """
 
 import contextlib
@@ -18,7 +18,9 @@ from serving import Server, free_port
 import yaml
 
 DATA = ROOT / "tests/data/compatibility"
-EXPECTED = [line for path in sorted(DATA.glob("interface*.txt")) for line in path.read_text().splitlines()]
+EXPECTED = (DATA / "interface.txt").read_text().splitlines()
+# Each deliberate break since that release maps the start of the lines that no longer hold to words from its step in docs/upgrading.md.
+BREAKS = {}
 INPUTS = "--no-config policies -r manifests"
 COMMANDS = {
     "configured": "apply --show-ignored",
@@ -26,7 +28,7 @@ COMMANDS = {
     "baseline-values": "apply --no-config policies -r manifests --baseline baseline-9917581.yaml -o json",
     **{
         f"baseline-{release}": f"apply {INPUTS} -r invalid-pod.yaml --pss restricted --validate strict --baseline baseline-{release}.yaml -o json"
-        for release in ("36bc84c", "0c468b4", "44ec7724", "db249e9d")
+        for release in ("36bc84c", "0c468b4", "44ec7724", "db249e9d", "2dc71baf")
     },
     "cluster-version": "apply --config portcullis-0c468b4.yaml -o json",
     "validate": "validate --no-config invalid-pod.yaml -o json",
@@ -159,8 +161,6 @@ def fields(path, value):
 def outputs():
     for name, command in COMMANDS.items():
         done = run(*command.split())
-        if not done.stdout and __name__ == "__main__":
-            continue  # that release does not have this input yet
         if not done.stdout:
             sys.exit(f"no output from {command}: {done.stderr}")
         yield f"exit {name} {done.returncode}"
@@ -243,9 +243,12 @@ def interface():
 
 def test_released_interfaces_hold():
     found = interface()
-    for kind in sorted({line.split()[0] for line in EXPECTED}):
-        lost = [line for line in EXPECTED if line.split()[0] == kind and line not in found]
-        check(f"{len(lost)} lines no longer hold", not lost, "\n" + "\n".join(lost))
+    lost = [line for line in EXPECTED if line not in found]
+    unannounced = [line for line in lost if not line.startswith(tuple(BREAKS))]
+    check(f"{len(unannounced)} lines no longer hold", EXPECTED and not unannounced, "\n" + "\n".join(unannounced))
+    for start, step in BREAKS.items():
+        check(f"{start} is broken", any(line.startswith(start) for line in lost))
+        check(f"{start} has its upgrade step", step in (ROOT / "docs/upgrading.md").read_text())
 
 
 def test_each_commit_has_its_version():
@@ -256,4 +259,4 @@ def test_each_commit_has_its_version():
 
 
 if __name__ == "__main__":
-    print(*sorted(interface().difference(EXPECTED)), sep="\n")
+    print(*sorted(interface()), sep="\n")

@@ -1,5 +1,0 @@
-observe: false
-controllers:
-  deletionGracePeriod: 30m
-resourceQuota:
-  enabled: true

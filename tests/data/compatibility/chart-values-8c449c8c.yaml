@@ -1,2 +1,0 @@
-kyvernoCompat: true
-predictKyverno: false

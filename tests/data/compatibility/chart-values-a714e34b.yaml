@@ -1,1 +1,0 @@
-allowKMS: ["awskms:///alias/ci"]

@@ -1,3 +1,0 @@
-triggerReads: [example.com/tenants]
-clientCA: "-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n"
-clientName: front-proxy

@@ -1,2 +1,0 @@
-controllers: {generate: {enabled: true}}
-protectGenerationLabels: false

@@ -1,1 +1,0 @@
-flowSchema: {enabled: true}
