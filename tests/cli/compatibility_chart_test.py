@@ -68,6 +68,6 @@ def test_values_of_the_last_release(helm):
 
 
 def test_values_of_released_plans(helm):
-    for pattern in "stage-*.yaml", "values.yaml":
+    for pattern in "stage-*.yaml", "*values.yaml", "controllers.yaml", "settings.yaml":
         for values in sorted(stage.ROOT.glob(f"tests/data/compatibility/plan-*/{pattern}")):
             render(helm, values, "gate")

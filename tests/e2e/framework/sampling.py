@@ -21,14 +21,6 @@ SAMPLED = {
     "authorities",
     "clusters",
     "chart_operations",
-    # Plans of earlier releases whose scripts differ little from today's. The oldest plan always runs.
-    "test_released_plan-44ec7724",
-    "test_released_plan-db249e9d",
-    "test_released_plan-51595222",
-    "test_released_plan-8c449c8c",
-    "test_released_plan-dab00a1f",
-    "test_released_plan-0fccfecf",
-    "test_released_plan-08a60ba9",
     # Reports
     "test_results_of_admission_go_with_their_scope",
     "test_reports_are_written_once",

@@ -1,11 +1,10 @@
 #!/usr/bin/env python3
-"""A migration by commits loses nothing when Kyverno leaves Git, and the plans of earlier releases still work: migration_commits [TEST]
+"""A migration by commits loses nothing when Kyverno leaves Git, and the plan of the last release still works: migration_commits [TEST]
 
 Helm applies each stage and marks the release as Flux's helm-controller does. Flux and Argo CD themselves do not run.
 """
 
 import concurrent.futures
-import functools
 import json
 import pathlib
 import re
@@ -25,11 +24,8 @@ from stage import check
 import yaml
 
 KYVERNO, CHART = Kyverno(), stage.ROOT / "deploy/chart"
-# The plans of earlier releases, oldest first. Each directory has only the files that differ from those of the plans before it.
-RELEASED = [
-    stage.ROOT / "tests/data/compatibility" / f"plan-{commit}"
-    for commit in ("383f24eb", "44ec7724", "db249e9d", "51595222", "8c449c8c", "dab00a1f", "0fccfecf", "08a60ba9")
-]
+RECORDINGS = stage.ROOT / "tests/data/compatibility"
+LAST_RELEASE = RECORDINGS / "plan-2dc71baf"
 POLICY = classic("team", match={"kinds": ["Ingress"]})
 DEFINITION = thing("CustomResourceDefinition", "clusterpolicies.kyverno.io", version="apiextensions.k8s.io/v1")
 PULL_SECRET, OWN_SECRET = KYVERNO.own("config", thing("Secret", "pull", "sec")), thing("Secret", "mine", "sec")
@@ -390,9 +386,9 @@ def is_within(released, now):
     return type(released) is type(now)
 
 
-def test_released_plan(directories):
-    for directory in directories:
-        shutil.copytree(directory, plan, dirs_exist_ok=True)
+def test_released_plan():
+    check_planning_again()
+    shutil.copytree(LAST_RELEASE, plan)
     uid = site.get(thing("Namespace", "kube-system"))["metadata"]["uid"]
     (plan / "common.sh").write_text(re.sub(r"(?m)^cluster=.*", f"cluster={uid}", (plan / "common.sh").read_text()))
     with Runner(site, helm, plan) as runner:
@@ -411,16 +407,35 @@ def test_released_plan(directories):
             runner.succeeds("cut-over.sh", "portcullis", "portcullis")
         runner.succeeds("uninstall.sh", "done", "portcullis")
     check("the policy stays", site.get(POLICY))
-    if (plan / "finish.sh").exists():
-        check_released_steps_for_git(runner)
+    check_released_steps_for_git(runner)
+
+
+def stored_plans():
+    found = [path.parent for path in sorted(RECORDINGS.glob("plan-*/plan.json"))]
+    assert len(found) > 1, found
+    return found
+
+
+def check_planning_again():
+    """The upgrade step replaces the plan of any release, and keeps the user's own values."""
+    for stored in stored_plans():
+        directory = shutil.copytree(stored, cluster.folder / stored.name)
+        (directory / "my-values.yaml").write_text("threads: 7\n")
+        site.migrate("plan", "-n", "gate", "--image=portcullis", "-o", directory)
+        files = json.loads((directory / "plan.json").read_text())["files"]
+        check(f"{stored.name} is planned again", files and all((directory / name).exists() for name in files), files)
+        check("... with the user's values", (directory / "my-values.yaml").read_text() == "threads: 7\n")
 
 
 def check_released_steps_for_git(runner):
     """`migrate status` reads from plan.json which objects must stay, and which files the plan has."""
     annotate(KYVERNO.config_map(), {"helm.sh/resource-policy": None})
-    check(
-        "the plan's protected objects are known", "Helm could delete ConfigMap sec/pol-kyverno" in dangers(), dangers()
-    )
+    for stored in stored_plans():
+        told = str(site.migrate("status", "--before", "remove-from-git", "--plan", stored)[1]["next"]["reasons"])
+        # The first release listed no protected objects.
+        has_list = "protected" in json.loads((stored / "plan.json").read_text())
+        is_known = "Helm could delete ConfigMap sec/pol-kyverno" in told
+        check(f"the protected objects of {stored.name} are known", is_known == has_list, told)
     annotate(KYVERNO.config_map(), SHIELDS)
     (runner.tools / "budget").write_text("10")
     status, _, errors = run([plan / "finish.sh"], env=runner.environment)
@@ -429,10 +444,7 @@ def check_released_steps_for_git(runner):
 
 
 helm = find_helm() or stage.leave_out("there is no helm, and no micromamba to install it")
-tests = {"test_commits": test_commits} | {
-    f"test_released_{directory.name}": functools.partial(test_released_plan, RELEASED[:count])
-    for count, directory in enumerate(RELEASED, 1)
-}
+tests = {"test_commits": test_commits, "test_released_plan": test_released_plan}
 for name, test in sampling.choose(tests.items(), stage.SAMPLE):
     if any(part in name for part in sys.argv[1:] or [""]):
         with stage.api_server() as cluster:

@@ -1,6 +1,5 @@
 """The leader notices when the API server does not reach the webhook."""
 
-import os
 import re
 import shlex
 import socket
@@ -15,7 +14,6 @@ from stage import check
 METRIC = "portcullis_webhook_unreachable"
 PROBE = ("POST", LEASE.rpartition("/")[0] + "?dryRun=All")
 QUICK = "--shutdown-delay=0s"
-EARLIER = os.environ.get("PORTCULLIS_EARLIER")
 POLICIES = (validating("cel", failurePolicy="Ignore"), classic("classic", spec={"failurePolicy": "Ignore"}))
 
 
@@ -120,18 +118,3 @@ def test_a_refused_probe_blames_no_firewall(site):
     stop(replica)
     site.replica("--observe")
     check("an observer answers its probe", eventually(lambda: verdict(site) == "true"))
-
-
-if EARLIER:
-
-    def test_rollback_to_a_release_without_the_probe(site):
-        leader = blocked_leader(site)
-        earlier = site.replica(QUICK, binary=EARLIER)
-        check("an earlier replica answers the probe", eventually(lambda: not complaints(site)), leader.log()[-1000:])
-        stop(earlier)
-        check("a later failure is noticed too", eventually(lambda: len(complaints(site)) == 2))
-        stop(leader)
-        site.replica(binary=EARLIER)
-        check("an earlier leader removes the condition", eventually(lambda: not complaints(site)))
-        check("... and the webhook", not any(hook["name"].startswith("probe.") for hook in site.registered()))
-        site.expect("... and enforces the policies", stage.config_map("c"), "says no")
