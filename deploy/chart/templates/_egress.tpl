@@ -1,6 +1,6 @@
 {{- /* The NetworkPolicy rules for what the values turn on: registries, KMS keys, cloud identities, HTTP calls and proxies. */}}
 {{- define "portcullis.egress" -}}
-{{- $registry := .Values.registry | default dict }}
+{{- $registry := .Values.registry }}
 {{- $ports := list }}
 {{- $addresses := list }}
 {{- range .Values.allowHTTP }}
@@ -13,7 +13,7 @@
 {{- if not (regexMatch ":[0-9]+/?$" .value) }}{{ $ports = append $ports (hasPrefix "socks" .value | ternary 1080 (hasPrefix "https:" .value | ternary 443 80)) }}{{ end }}
 {{- end }}
 {{- end }}
-{{- $verifies := ne (toString $registry.enabled) "false" }}
+{{- $verifies := $registry.enabled }}
 {{- $providers := $registry.providers | default list }}
 {{- if $verifies }}
 {{- $ports = concat $ports (list 443) ($registry.allowInsecure | default false | ternary (list 80) list) }}

@@ -1,8 +1,3 @@
-{{- /*
-`helm upgrade --reuse-values` ignores the new chart's values.yaml. Templates therefore repeat the defaults of values that older
-releases lack; tests/e2e/install/chart_values.py holds the two equal.
-*/}}
-
 {{- /* Labels from (list ROOT EXTRA). Selectors and the server rely on the first two, so nothing overrides them. */}}
 {{- define "portcullis.labelsWith" -}}
 {{- $fixed := dict "app.kubernetes.io/name" "portcullis" "app.kubernetes.io/part-of" "portcullis" }}
@@ -87,10 +82,6 @@ securityContext: {{- include "portcullis.podSecurityContext" . | nindent 2 }}
 {{- set $selector "kubernetes.io/os" (get $selector "kubernetes.io/os" | default "linux") | toYaml }}
 {{- end }}
 
-{{- define "portcullis.priorityClassName" -}}
-{{- dig "priorityClassName" "system-cluster-critical" (merge dict .Values) }}
-{{- end }}
-
 {{- define "portcullis.podSecurityContext" -}}
 {{- with .Values.podSecurityContext }}
 {{- toYaml . }}
@@ -148,7 +139,7 @@ annotations: {{- toYaml . | nindent 2 }}
 - serve
 - --policies=/policies
 {{- /* The server rejects these flags when they are repeated. */}}
-{{- range $flag, $value := dict "listen" (printf ":%v" (.Values.containerPort | default 9443)) "threads" (.Values.threads | default 2) }}
+{{- range $flag, $value := dict "listen" (printf ":%v" .Values.containerPort) "threads" .Values.threads }}
 {{- if not (include "portcullis.hasArgument" (list $ $flag)) }}
 - --{{ $flag }}={{ $value }}
 {{- end }}
@@ -185,13 +176,13 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- with .Values.resourceFilters }}
 - {{ printf "--resource-filters=%s" (join "" .) | quote }}
 {{- end }}
-{{- if eq (toString (.Values.registry).enabled) "false" }}
+{{- if not .Values.registry.enabled }}
 - --registry=false
 {{- end }}
-{{- with (.Values.registry).secretNamespace }}
+{{- with .Values.registry.secretNamespace }}
 - --secret-namespace={{ . }}
 {{- end }}
-{{- with (.Values.registry).cacheTTL }}
+{{- with .Values.registry.cacheTTL }}
 - --image-cache-ttl={{ . }}
 {{- end }}
 {{- include "portcullis.registryArguments" . }}
@@ -230,7 +221,7 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- if $.Values.controllers.paused }}
 - --pause-controllers
 {{- end }}
-{{- if eq (toString $.Values.protectGenerationLabels) "false" }}
+{{- if not $.Values.protectGenerationLabels }}
 - --protect-generation-labels=false
 {{- end }}
 {{- $grace := dig "deletionGracePeriod" "" $.Values.controllers | toString }}

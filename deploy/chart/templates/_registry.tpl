@@ -1,6 +1,6 @@
 {{- /* ConfigMap entries by flag. CAs are read only at startup, so their key changes with them, which restarts the Pods. */}}
 {{- define "portcullis.registryFiles" -}}
-{{- $registry := .Values.registry | default dict }}
+{{- $registry := .Values.registry }}
 {{- range $flag, $text := dict "registry-ca" $registry.ca "trusted-root" $registry.trustedRoot "tuf-root" $registry.tufRoot }}
 {{- with $text }}
 {{ $flag }}{{ if eq $flag "registry-ca" }}.{{ sha256sum . | trunc 8 }}{{ end }}: {{ toJson . }}
@@ -10,7 +10,7 @@
 
 {{- /* The flags that `serve` and `scan` share. */}}
 {{- define "portcullis.registryArguments" -}}
-{{- $registry := .Values.registry | default dict }}
+{{- $registry := .Values.registry }}
 {{- range $flag, $value := dict
   "registry-hosts" $registry.hosts
   "image-pull-secrets" $registry.pullSecrets

@@ -17,8 +17,8 @@
 
 {{- /* Not empty if a NetworkPolicy keeps some clients away from the webhook. */}}
 {{- define "portcullis.limitsIngress" -}}
-{{- $peers := (.Values.networkPolicy).ingressFrom }}
-{{- $limits := and $peers (dig "networkPolicy" "enabled" true (merge dict .Values)) (not .Values.hostNetwork) }}
+{{- $peers := .Values.networkPolicy.ingressFrom }}
+{{- $limits := and $peers .Values.networkPolicy.enabled (not .Values.hostNetwork) }}
 {{- range $peers }}
 {{- $allAddresses := and (hasSuffix "/0" (toString (.ipBlock).cidr)) (not (.ipBlock).except) }}
 {{- $selects := or (.namespaceSelector).matchLabels (.namespaceSelector).matchExpressions (.podSelector).matchLabels (.podSelector).matchExpressions }}

@@ -15,10 +15,10 @@ Deployment has them as an annotation too.
 {{- $running := include "portcullis.controllers" . | splitList "," | compact }}
 {{- $reasons := dict }}
 
-{{- /* Sections with a switch, and whether that is on by default. */}}
-{{- range $section, $default := dict "registry" true "networkPolicy" true "scan" false "serviceMonitor" false "prometheusRule" false "grafanaDashboard" false }}
+{{- /* Sections with a switch. */}}
+{{- range $section := list "registry" "networkPolicy" "scan" "serviceMonitor" "prometheusRule" "grafanaDashboard" }}
 {{- $settings := get $values $section | default dict }}
-{{- if not (dig "enabled" $default $settings) }}
+{{- if not $settings.enabled }}
 {{- range keys $settings }}
 {{- $_ := set $reasons (print $section "." .) (printf "%s.enabled is false" $section) }}
 {{- end }}
@@ -37,7 +37,7 @@ Deployment has them as an annotation too.
 
 {{- /* Each row has a value, whether it is ignored, and why. */}}
 {{- range list
-  (list "maxReplicas" (not (dig "autoscaling" "enabled" true $values)) "autoscaling.enabled is false")
+  (list "maxReplicas" (not .Values.autoscaling.enabled) "autoscaling.enabled is false")
   (list "maxReplicas" (lt (int .Values.maxReplicas) (int .Values.replicas)) "replicas is larger")
   (list "threads" (include "portcullis.hasArgument" (list . "threads")) "arguments has --threads")
   (list "image.tag" (and (kindIs "map" .Values.image) .Values.image.digest) "image.digest is set")
@@ -46,7 +46,7 @@ Deployment has them as an annotation too.
   (list "predictKyverno" (not .Values.kyvernoCompat) "kyvernoCompat is false")
   (list "selfServiceExceptions" (has "*" (.Values.exceptionNamespaces | default list)) "exceptionNamespaces lets the exceptions of every namespace apply everywhere")
   (list "acceptSecretExposure" (not (include "portcullis.secretLookUps" .)) "no value lets the webhook look up Secrets")
-  (list "allowKMS" (eq (toString (.Values.registry).enabled) "false") "registry.enabled is false")
+  (list "allowKMS" (not .Values.registry.enabled) "registry.enabled is false")
   (list "allowHTTPInNamespacedPolicies" (not (or .Values.allowHTTP (include "portcullis.hasArgument" (list . "allow-http")))) "allowHTTP names no host")
   (list "networkPolicy.ingressFrom" .Values.hostNetwork "a NetworkPolicy does not apply to Pods with hostNetwork")
   (list "networkPolicy.extraEgress" (and .Values.hostNetwork (eq (include "portcullis.accounts" .) "portcullis")) "a NetworkPolicy does not apply to Pods with hostNetwork")
@@ -72,7 +72,7 @@ Deployment has them as an annotation too.
 {{- end }}
 {{- end }}
 {{- /* While it observes, a migration already has the settings that its controllers will need. */}}
-{{- if and (eq (toString .Values.protectGenerationLabels) "false") (not (has "generate" $running)) (not .Values.observe) }}
+{{- if and (not .Values.protectGenerationLabels) (not (has "generate" $running)) (not .Values.observe) }}
 protectGenerationLabels has no effect, because controllers.generate.enabled is false.
 {{- end }}
 {{- if eq (toString .Values.enabled) "false" }}

@@ -1,4 +1,4 @@
-{{- if dig "podDisruptionBudget" "enabled" true (merge dict .Values) }}
+{{- if .Values.podDisruptionBudget.enabled }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

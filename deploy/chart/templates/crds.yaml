@@ -7,7 +7,7 @@ a CRD breaks /openapi/v2. A crds/ directory would not do: Argo CD applies it ove
 - Plain `helm template` knows nothing about the cluster and renders none.
 */}}
 {{- $served := .Capabilities.APIVersions }}
-{{- if and (dig "crds" "install" true (merge dict .Values)) ($served.Has "apiextensions.k8s.io/v1/CustomResourceDefinition") }}
+{{- if and .Values.crds.install ($served.Has "apiextensions.k8s.io/v1/CustomResourceDefinition") }}
 {{- $connected := include "portcullis.connected" . }}
 {{- /* Discovery lacks the kinds of an aggregated API while it is down. */}}
 {{- $aggregated := list }}

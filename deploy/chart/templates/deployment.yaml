@@ -16,7 +16,7 @@ metadata:
 spec:
   {{- if $worker }}
   replicas: {{ $worker.replicas | default 1 }}
-  {{- else if not (dig "autoscaling" "enabled" true (merge dict .Values)) }}
+  {{- else if not .Values.autoscaling.enabled }}
   replicas: {{ .Values.replicas }}
   {{- end }}
   selector: {matchLabels: {app.kubernetes.io/name: {{ $name }}}}
@@ -28,7 +28,7 @@ spec:
       serviceAccountName: {{ $name }}
       {{- include "portcullis.pod" . | nindent 6 }}
       automountServiceAccountToken: true
-      priorityClassName: {{ include "portcullis.priorityClassName" . | quote }}
+      priorityClassName: {{ .Values.priorityClassName | quote }}
       terminationGracePeriodSeconds: 30 # 5 s until clients have gone elsewhere, at most 10 s for what is under way
       {{- if $hostNetwork }}
       hostNetwork: true
@@ -43,7 +43,7 @@ spec:
             - --controllers-role={{ if $worker }}worker{{ else }}webhook{{ end }}
             - --controllers-account=system:serviceaccount:{{ .Release.Namespace }}:portcullis-controllers
             {{- end }}
-          ports: [{name: webhook, containerPort: {{ .Values.containerPort | default 9443 }}}]
+          ports: [{name: webhook, containerPort: {{ .Values.containerPort }}}]
           startupProbe:
             httpGet: {path: /readyz, port: webhook, scheme: HTTPS}
             periodSeconds: 1

@@ -1,4 +1,4 @@
-{{- if dig "flowSchema" "enabled" true (merge dict .Values) }}
+{{- if .Values.flowSchema.enabled }}
 # A request keeps its seat in the API server while it waits for the webhook. So the calls that the webhook needs for its answer get seats
 # of their own, and lend none: lent seats come back only after ten seconds.
 apiVersion: flowcontrol.apiserver.k8s.io/v1

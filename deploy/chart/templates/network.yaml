@@ -1,5 +1,5 @@
-{{- if dig "networkPolicy" "enabled" true (merge dict .Values) }}
-{{- $settings := .Values.networkPolicy | default dict }}
+{{- if .Values.networkPolicy.enabled }}
+{{- $settings := .Values.networkPolicy }}
 {{- range include "portcullis.accounts" . | splitList " " }}
 ---
 # No Pod selector describes the API server, so the rules name ports only.

@@ -1,5 +1,5 @@
-{{- $class := include "portcullis.priorityClassName" . }}
-{{- if and (has $class (list "system-cluster-critical" "system-node-critical")) (dig "resourceQuota" "enabled" true (merge dict .Values)) }}
+{{- $class := .Values.priorityClassName }}
+{{- if and (has $class (list "system-cluster-critical" "system-node-critical")) .Values.resourceQuota.enabled }}
 # GKE admits Pods of a system priority class only in a namespace with a quota for that class. This one sets no real limit.
 apiVersion: v1
 kind: ResourceQuota

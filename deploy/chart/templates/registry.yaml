@@ -7,7 +7,7 @@ metadata:
   labels: {{- include "portcullis.labels" $ | nindent 4 }}
 data: {{- trim . | nindent 2 }}
 {{- end }}
-{{- $registry := .Values.registry | default dict }}
+{{- $registry := .Values.registry }}
 {{- $secrets := dict }}
 {{- range concat ($registry.pullSecrets | default list) ($registry.secrets | default list) }}
 {{- $namespace := contains "/" . | ternary (dir .) ($registry.secretNamespace | default $.Release.Namespace) }}

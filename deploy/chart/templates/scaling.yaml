@@ -1,4 +1,4 @@
-{{- if dig "autoscaling" "enabled" true (merge dict .Values) }}
+{{- if .Values.autoscaling.enabled }}
 # More replicas while each uses half a processor. Without metrics of the cluster it stays at the fewest.
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler

@@ -43,9 +43,9 @@ spec:
                 - --cluster-policies
                 {{- end }}
                 {{- include "portcullis.scanExceptionArguments" . | indent 16 }}
-                {{- if ne (toString (.Values.registry).enabled) "false" }}
+                {{- if .Values.registry.enabled }}
                 - --registry
-                - --secret-namespace={{ (.Values.registry).secretNamespace | default .Release.Namespace }}
+                - --secret-namespace={{ .Values.registry.secretNamespace | default .Release.Namespace }}
                 {{- end }}
                 {{- include "portcullis.registryArguments" . | indent 16 }}
                 {{- range $scan.arguments }}

@@ -27,7 +27,7 @@ spec:
     spec:
       serviceAccountName: portcullis
       {{- include "portcullis.pod" . | nindent 6 }}
-      priorityClassName: {{ include "portcullis.priorityClassName" . | quote }}
+      priorityClassName: {{ .Values.priorityClassName | quote }}
       restartPolicy: Never
       {{- with (.Values.affinity).nodeAffinity }}
       affinity:

@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
-"""Chart values reach the objects that they describe, mistakes are rejected, and the values of earlier releases keep working."""
+"""Chart values reach the objects that they describe, and mistakes are rejected."""
 
 import json
 import pathlib
 import random
-import shutil
 import sys
 
 sys.path[0] = str(pathlib.Path(__file__).resolve().parents[1])
@@ -16,17 +15,6 @@ import yaml
 
 CHART = stage.ROOT / "deploy/chart"
 VERSION = yaml.safe_load((CHART / "Chart.yaml").read_text())["appVersion"]
-FIRST_RELEASE = {
-    "image": "portcullis",
-    "replicas": 3,
-    "maxReplicas": 10,
-    "policies": {},
-    "lookUp": [],
-    "parameters": [],
-    "native": False,
-    "arguments": [],
-    "tlsSecret": "",
-}
 DIGEST = "sha256:" + "ab" * 32
 TEXT = {"example.com/note": 'a: "b" # {{ c }}\nd'}
 POD, JOB = "Deployment.spec.template.spec", "Job.spec.template.spec"
@@ -170,17 +158,17 @@ FLAGS = {
 }
 
 
-def template(values, chart=CHART, with_job=False):
+def template(values, with_job=False):
     connected = ["--dry-run=server", "--set=crds.install=false"] if with_job else []
     return run(
-        [helm, "template", "portcullis", chart, *connected, "-n", "default", "-f", "-"],
+        [helm, "template", "portcullis", CHART, *connected, "-n", "default", "-f", "-"],
         json.dumps(values),
         env=kubectl.environment,
     )
 
 
-def render(values, chart=CHART, with_job=False):
-    status, output, errors = template(values, chart, with_job)
+def render(values, with_job=False):
+    status, output, errors = template(values, with_job)
     check(f"{values} renders without warnings", status == 0 and not errors, errors)
     return [o for o in yaml.load_all(output, yaml.CSafeLoader) if o]
 
@@ -340,22 +328,10 @@ def mistakes():
         check(f"{values} is rejected", status != 0 and named in errors, errors)
 
 
-def reused_values():
-    """`helm upgrade --reuse-values` renders the new templates with the old values.yaml."""
-    chart = shutil.copytree(CHART, cluster.folder / "chart")
-    (chart / "values.yaml").write_text(json.dumps(FIRST_RELEASE))
-    for values in (
-        {},
-        {"serviceMonitor": {"enabled": True}, "prometheusRule": {"enabled": True}},
-        {"controllers": {"generate": {"enabled": True}, "deployment": {"enabled": True}}, "scan": {"enabled": True}},
-    ):
-        check("the first release's values give today's defaults", render(values, chart) == render(values))
-
-
 helm = find_helm() or stage.leave_out("there is no helm, and no micromamba to install it")
 with stage.api_server() as cluster:
     kubectl = Kubectl(cluster)
     kubectl.config.chmod(0o600)
-    for part in (combinations, dashboard, images, flags, controllers, mistakes, reused_values):
+    for part in (combinations, dashboard, images, flags, controllers, mistakes):
         part()
 stage.finish()
