@@ -135,7 +135,7 @@ TEST_F(ReleasedJournal, RequestersAreFoundByTheDigestOfTheirRule) {
 
 TEST_F(ReleasedJournal, EveryReleaseIsReadAndThenComparedOnce) {
   for (const char* release : {"36bc84c", "383f24eb", "44ec7724", "51595222", "8c449c8c", "dab00a1f",
-                              "a714e34b", "0fccfecf", "08a60ba9"}) {
+                              "a714e34b", "0fccfecf", "08a60ba9", "2dc71baf"}) {
     SCOPED_TRACE(release);
     recording_ = Recording(release);
     const Checkpoint checkpoint = StoredCheckpoint();
@@ -151,7 +151,8 @@ TEST_F(ReleasedJournal, EveryReleaseIsReadAndThenComparedOnce) {
 
 // Release 44ec7724 did not store which objects it held, so the comparison must find them again.
 TEST_F(ReleasedJournal, HeldUpdatesStayHeld) {
-  for (const std::string release : {"51595222", "8c449c8c", "dab00a1f", "a714e34b", "0fccfecf"}) {
+  for (const std::string release :
+       {"51595222", "8c449c8c", "dab00a1f", "a714e34b", "0fccfecf", "2dc71baf"}) {
     const std::string path = "tests/data/compatibility/holds-" + release + ".json";
     const doc::Value cluster =
         *json::Parse(arena_.CopyString(*input::ReadWhole({.path = path})), arena_);
@@ -228,7 +229,7 @@ class RecentJournal : public ReleasedJournal, public testing::WithParamInterface
 };
 INSTANTIATE_TEST_SUITE_P(Releases, RecentJournal,
                          testing::Values("51595222", "8c449c8c", "dab00a1f", "a714e34b", "0fccfecf",
-                                         "08a60ba9"));
+                                         "08a60ba9", "2dc71baf"));
 
 TEST_P(RecentJournal, CheckpointLosesNoFieldThatIsStillUsed) {
   const std::string stored = Entries(std::vector{kCheckpointShard}).at("checkpoint");

@@ -156,7 +156,7 @@ void ACrashDuringTheComparisonLosesNoHold(PromiseCluster& c) {
 // Each recording has the objects and the journal that a release left in a real cluster.
 void AnUpgradeChangesNoObjectAndEndsNoHold() {
   for (const char* release :
-       {"44ec7724", "51595222", "8c449c8c", "dab00a1f", "a714e34b", "0fccfecf"}) {
+       {"44ec7724", "51595222", "8c449c8c", "dab00a1f", "a714e34b", "0fccfecf", "2dc71baf"}) {
     base::Arena arena;
     const std::string path = Fill("tests/data/compatibility/holds-%1.json", {release});
     const Value recording =
