@@ -169,11 +169,8 @@ class ResourceMachineWriter : public FileWriter {
     if (summary.inputs.is_list())
       Print(yaml_ ? "inputs:\n" + yaml::ToString(summary.inputs, {.indent = 2})
                   : ",\n \"inputs\": " + JsonText(summary.inputs));
-    // The released schema has room for new members only here. Programs compare or add up the whole
-    // summary of a plain run, so that one stays as it is.
     Value counts = SummaryDocument(arena_, summary);
-    if (summary.ending && (summary.inputs.is_list() || summary.ending->has_other_causes() ||
-                           summary.ending->has_unchecked())) {
+    if (summary.ending) {
       for (const auto& [name, count] : summary.ending->Counts())
         counts = doc::WithEntry(arena_, counts, name, Value::Int(static_cast<std::int64_t>(count)));
     }

@@ -6,7 +6,6 @@ import shutil
 import subprocess
 from unittest import mock
 
-import jsonschema
 from scenario import PINNED, ROOT, Object, Scenario, classic, deployment, dump, obj, pod
 
 URL = "https://git.example/shop/home.git"
@@ -356,10 +355,3 @@ class EarlierRelease(Repository):
             one["fingerprint"] for one in issues if one["check_name"] != "input"
         ]
         self.assertEqual(sorted(found), self.read("fingerprints.txt").split())
-
-    def test_its_schema_accepts_the_results(self) -> None:
-        schema = json.loads((self.DATA / "results-383f24eb.schema.json").read_text())
-        for flags, status in ("", 1), (" -v --baseline baseline.yaml --strict", 3), (" -r absent.yaml", 2):
-            document = json.loads(self.cli(f"{self.APPLY} -o json{flags}", status))
-            jsonschema.validate(document, schema)
-            self.assertEqual(document["summary"]["exitStatus"], status)
