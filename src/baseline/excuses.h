@@ -72,7 +72,7 @@ class Excuses : private Coverage {
     return !options_.update_baseline && old_->needs_earlier_reading();
   }
   // See OldFormats::Tolerates. An update records such a hole like any other.
-  bool Tolerates(const project::Hole& hole) {
+  bool Tolerates(const project::UncheckedInput& hole) {
     return !options_.update_baseline && old_->Tolerates(hole);
   }
 

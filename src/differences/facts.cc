@@ -359,9 +359,6 @@ class FactWriter {
         {"controllers", Value::Bool(!one.controllers.empty())},
         {"autogen", Map({{"refused", Value::Bool(one.is_refused)},
                          {"missed", Value::Bool(is_rewritten && IsMissedByKyverno(rule))},
-                         // This fact is always false. It stays because released versions offer it
-                         // to `--rules`.
-                         {"needsOptIn", Value::Bool(false)},
                          {"mutatesTemplates", Value::Bool(one.mutates_templates)}})},
         {"generation", Generation(rule)},
         {"hasUnreadableTtl", Value::Bool(ttl && ttl->is_meant_to_end)},

@@ -16,7 +16,7 @@ std::optional<Endpoint> Endpoint::Parse(std::string_view target) {
   }
   std::string_view part = TakeSegment(rest);
   if (part.empty()) return out;
-  if (part == "routed") part = TakeSegment(rest);
+  if (part == "routed") part = TakeSegment(rest);  // Release 0.9 registers such paths.
   if (part != "validate" && part != "mutate") return std::nullopt;
   out.part_ = part == "mutate" ? engine::Part::kMutation : engine::Part::kValidation;
   std::string_view names = rest;

@@ -203,8 +203,7 @@ std::string PathOf(const HookPlan& plan, const HookPart& own,
       if (need->policy->ns.empty()) list += "/" + NameSegment(need->policy->name);
     }
   }
-  // Releases that know no routes go by the names. Without names they must not find the path.
-  if (list.size() > kMaxNamesInPath) return "/admit/routed" + part + "/" + route.Segment();
+  if (list.size() > kMaxNamesInPath) return "/admit" + part + "/" + route.Segment();
   return "/admit" + part + (needs_route ? "/" + route.Segment() : "") + list;
 }
 

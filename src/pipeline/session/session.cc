@@ -432,7 +432,7 @@ void Session::TellProblems(Visit& visit) {
   }
 }
 
-void Session::AddGap(const Visit& visit, project::HoleReason reason) {
+void Session::AddGap(const Visit& visit, project::UncheckedReason reason) {
   record().AddGap({.reason = std::move(reason),
                    .file = visit.document.input,
                    .object = report::IdOf(visit.document.root).ToString(),

@@ -284,7 +284,7 @@ class Session {
   void WarnOfMissingNamespace(const Visit& visit);
   void NoteForeignWorkload(Visit& visit);
   void NoteUnconverted(const Visit& visit);
-  void AddGap(const Visit& visit, project::HoleReason reason);
+  void AddGap(const Visit& visit, project::UncheckedReason reason);
   void NoteDistantNamespace(const Visit& visit);
   void NoteCatalogErrors(const Visit& visit);
   static void AddError(base::Error error, Visit& visit);

@@ -61,8 +61,8 @@ bool HasOtherTemplates(const std::string& chart) {
                              [](const std::string& entry) { return entry.ends_with(".tgz"); });
 }
 
-HoleReason UnbuiltReason(Graph& graph, const Kustomization& kustomization, std::string code,
-                         std::string text) {
+UncheckedReason UnbuiltReason(Graph& graph, const Kustomization& kustomization, std::string code,
+                              std::string text) {
   return {.gap = Gap::kKustomization,
           .code = std::move(code),
           .text = std::move(text),
@@ -79,7 +79,7 @@ std::set<std::string> FilesForAllTemplates(const std::string& chart) {
   return files;
 }
 
-Hole HoleAbout(const input::Document& object, HoleReason reason) {
+UncheckedInput UncheckedInputOf(const input::Document& object, UncheckedReason reason) {
   const std::string ns(object.namespace_name());
   return {.reason = std::move(reason),
           .file = object.input,
@@ -101,20 +101,22 @@ const std::string& FoundFiles::FolderOf(const std::string& path) {
   return absolute_.emplace(parent, AbsolutePath(base::FolderOf(path))).first->second;
 }
 
-void FoundFiles::AddUnchecked(InputUse use, const std::string& file, const HoleReason& reason) {
+void FoundFiles::AddUnchecked(InputUse use, const std::string& file,
+                              const UncheckedReason& reason) {
   record_.Add(use, file, InputState::kUnchecked, reason.text);
   record_.AddGap({reason, file});
 }
 
 void FoundFiles::AddTemplate(const std::string& path, InputUse use, const std::string& chart) {
   templates_.insert(path);
-  HoleReason reason{Gap::kTemplate, "template", "template that was not rendered", {FileText(path)}};
+  UncheckedReason reason{
+      Gap::kTemplate, "template", "template that was not rendered", {FileText(path)}};
   if (!chart.empty()) reason.possible = TextsWithNames(FilesForAllTemplates(chart));
   AddUnchecked(use, path, reason);
 }
 
-HoleReason FoundFiles::WithNamedValues(HoleReason reason, const std::string& file,
-                                       std::string_view text) {
+UncheckedReason FoundFiles::WithNamedValues(UncheckedReason reason, const std::string& file,
+                                            std::string_view text) {
   const NamedValues named = ValuesNamedIn(graph_, file, text);
   reason.old.unread = reason.unread;
   std::ranges::transform(named.literal, std::back_inserter(reason.unread), FileText);
@@ -218,7 +220,7 @@ void FoundFiles::RecordUnbuilt(std::span<const input::InputFile> files,
                                  Note("these policies were not built", download->second, shown)});
       record_.Add(use, shown, InputState::kError);
     } else {
-      const HoleReason why =
+      const UncheckedReason why =
           UnbuiltReason(graph_, *kustomization, "download", reason + ": " + download->second);
       AddUnchecked(use, shown, why);
       for (std::size_t i = 1; i < kustomization->urls.size(); ++i) record_.AddGap({why, shown});
@@ -378,7 +380,7 @@ bool FoundFiles::Explains(const base::Error& problem, InputUse use) {
   const std::string& path = problem.span.file;
   if (problem.code == base::ErrorCode::kIo || problem.code == base::ErrorCode::kResourceLimit)
     return false;
-  // The other documents of a template are checked, so each that is not is a hole of its own.
+  // The other documents of a template are checked, so each that is not is an unchecked input.
   if (HasActions(path) ? problem.code != base::ErrorCode::kSyntax
                        : templates_.contains(path) && judged_.contains({use, path})) {
     record_.AddGap({{.gap = Gap::kTemplate,
@@ -415,7 +417,7 @@ void FoundFiles::Skip(const std::string& path, const std::string& description, I
 }
 
 void FoundFiles::ListRelease(const input::Document& release, InputUse use,
-                             const HoleReason& reason) {
+                             const UncheckedReason& reason) {
   const std::string text = TitleOfObject(release) + ": " + ForCommand(reason.text);
   record_.Add(use, release.input, InputState::kUnchecked, text);
   release_ids_.insert(release.Locate({}).ToString());
@@ -424,32 +426,33 @@ void FoundFiles::ListRelease(const input::Document& release, InputUse use,
 }
 
 void FoundFiles::AddUncheckedRelease(const input::Document& release, InputUse use,
-                                     const std::vector<HoleReason>& reasons) {
+                                     const std::vector<UncheckedReason>& reasons) {
   ListRelease(release, use, reasons.front());
-  for (HoleReason reason : reasons) {
+  for (UncheckedReason reason : reasons) {
     reason.text = ForCommand(std::move(reason.text));
-    record_.AddGap(HoleAbout(release, std::move(reason)));
+    record_.AddGap(UncheckedInputOf(release, std::move(reason)));
   }
 }
 
-bool FoundFiles::AddFailedRelease(const input::Document& release, const HoleReason& reason) {
-  if (!record_.AddGap(HoleAbout(release, reason))) return false;
+bool FoundFiles::AddFailedRelease(const input::Document& release, const UncheckedReason& reason) {
+  if (!record_.AddGap(UncheckedInputOf(release, reason))) return false;
   ListRelease(release, InputUse::kResources, reason);
   return true;
 }
 
-void FoundFiles::AddUncheckedPods(const input::Document& object, HoleReason reason) {
+void FoundFiles::AddUncheckedPods(const input::Document& object, UncheckedReason reason) {
   record_.Add(InputUse::kResources, object.input, InputState::kUnchecked,
               TitleOfObject(object) + ": " + reason.text);
   custom_pods_.push_back(origins_.PlaceOf(object).ToString() + ": " + TitleOfObject(object) + ": " +
                          reason.text);
-  Hole hole = HoleAbout(object, std::move(reason));
-  hole.unread = object.root;
-  hole.is_in_object = true;
-  record_.AddGap(hole);
+  UncheckedInput unchecked = UncheckedInputOf(object, std::move(reason));
+  unchecked.unread = object.root;
+  unchecked.is_in_object = true;
+  record_.AddGap(unchecked);
 }
 
-void FoundFiles::AddUncheckedRelease(const std::string& file, InputUse use, HoleReason reason) {
+void FoundFiles::AddUncheckedRelease(const std::string& file, InputUse use,
+                                     UncheckedReason reason) {
   reason.text = ForCommand(std::move(reason.text));
   AddUnchecked(use, file, reason);
   release_ids_.insert(file);
@@ -458,7 +461,7 @@ void FoundFiles::AddUncheckedRelease(const std::string& file, InputUse use, Hole
 
 void FoundFiles::AddRemoteInstaller(const std::string& file) {
   const std::string text = FileText(file);
-  const HoleReason reason = {
+  const UncheckedReason reason = {
       .gap = Gap::kRemoteChart,
       .code = "installer",
       .text =

@@ -64,13 +64,13 @@ class FoundFiles {
             InputUse use = InputUse::kResources);
   // The release counts once, however many reasons there are.
   void AddUncheckedRelease(const input::Document& release, InputUse use,
-                           const std::vector<HoleReason>& reasons);
+                           const std::vector<UncheckedReason>& reasons);
   // For a reason with an error. Returns whether a baseline accepts it; if not, the caller reports
   // it.
-  bool AddFailedRelease(const input::Document& release, const HoleReason& reason);
+  bool AddFailedRelease(const input::Document& release, const UncheckedReason& reason);
   // A custom resource whose Pods no policy has seen.
-  void AddUncheckedPods(const input::Document& object, HoleReason reason);
-  void AddUncheckedRelease(const std::string& file, InputUse use, HoleReason reason);
+  void AddUncheckedPods(const input::Document& object, UncheckedReason reason);
+  void AddUncheckedRelease(const std::string& file, InputUse use, UncheckedReason reason);
   // The file of another tool that installs a remote chart.
   void AddRemoteInstaller(const std::string& file);
   // Values files that were rendered, or that belong to an unchecked input. Paths are absolute.
@@ -116,12 +116,13 @@ class FoundFiles {
                     Sorted& sorted);
   void SkipNamed(const input::InputFile& file, const std::string& description, InputUse use,
                  Sorted& sorted);
-  void AddUnchecked(InputUse use, const std::string& file, const HoleReason& reason);
+  void AddUnchecked(InputUse use, const std::string& file, const UncheckedReason& reason);
   // `chart` is the directory of the chart that it belongs to, if there is one.
   void AddTemplate(const std::string& path, InputUse use, const std::string& chart = {});
   // Adds the values files that the file of another tool names to a reason about it.
-  HoleReason WithNamedValues(HoleReason reason, const std::string& file, std::string_view text);
-  void ListRelease(const input::Document& release, InputUse use, const HoleReason& reason);
+  UncheckedReason WithNamedValues(UncheckedReason reason, const std::string& file,
+                                  std::string_view text);
+  void ListRelease(const input::Document& release, InputUse use, const UncheckedReason& reason);
   bool HasVagueFiles() const;
   std::vector<std::string> UnusedValues() const;
 

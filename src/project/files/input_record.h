@@ -137,10 +137,6 @@ struct UncheckedInput {
   bool is_in_object = false;
 };
 
-// Former names of these types, which a few files still use. Do not use them in new code.
-using Hole = UncheckedInput;
-using HoleReason = UncheckedReason;
-
 class InputRecord {
  public:
   // Registers a file that must get a state, through Add, before Close is called.

@@ -26,8 +26,8 @@ struct RenderedText {
 // What a chart or a path deploys.
 struct Rendering {
   std::vector<RenderedText> texts;
-  std::vector<RenderedText> upgraded = {};  // the objects that an upgrade adds or changes
-  std::vector<HoleReason> unchecked = {};   // why it may deploy more
+  std::vector<RenderedText> upgraded = {};      // the objects that an upgrade adds or changes
+  std::vector<UncheckedReason> unchecked = {};  // why it may deploy more
   bool lacks_dependency = false;
   // For a chart among the policies: the templates that left out a policy, binding or exception.
   std::set<std::string> unrendered_policies = {};
