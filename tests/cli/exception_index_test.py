@@ -187,11 +187,12 @@ class Drawn(Scenario):
     def compare_webhook(self, rows):
         """The webhook denies the same Deployments, and names the same failed exceptions."""
         deployments = [one for one in all_objects() if one["kind"] == "Deployment"]
-        self.write("deployments.yaml", *deployments)
+        namespaces = [one for one in all_objects() if one["kind"] == "Namespace"]  # selectors read their labels
+        self.write("deployments.yaml", *namespaces, *deployments)
         command = APPLY.replace("apply", "review").replace("objects.yaml", "deployments.yaml")
         responses = [json.loads(line)["response"] for line in self.cli(command + TRUST, None).splitlines()]
-        self.assertEqual(len(responses), len(deployments))
-        for one, response in zip(deployments, responses):
+        self.assertEqual(len(responses), len(namespaces) + len(deployments))
+        for one, response in zip(deployments, responses[len(namespaces) :]):
             key = "Deployment", one["metadata"]["namespace"], one["metadata"]["name"]
             own = [row for row in rows if tuple(map(row["resource"].get, ("kind", "namespace", "name"))) == key]
             failed = [row for row in own if row["result"] == "fail"]
