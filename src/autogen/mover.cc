@@ -114,6 +114,15 @@ Moved Mover::Rewrite(std::string_view text, Alias* alias) {
     moved.reason = "it already refers to the controller";
     return moved;
   }
+  // A chain of variables that each use the last one twice would double the text at each step.
+  constexpr std::size_t kMostPastedBytes = std::size_t{1} << 20;
+  if (const std::size_t bytes = walker.MostPastedBytes();
+      bytes != 0 && (pasted_bytes_ += bytes) > kMostPastedBytes) {
+    moved.refused = true;
+    moved.reason =
+        "writing out the variables that stand for parts of the Pod would take more than 1 MiB";
+    return moved;
+  }
   if (alias != nullptr && (root.is_pod() || root.is_part())) {
     const cel::Expr& node = ast.node(ast.root);
     alias->kind = root.kind;
@@ -136,6 +145,7 @@ Moved Mover::Rewrite(std::string_view text, Alias* alias) {
 }
 
 void Mover::Settle() {
+  pasted_bytes_ = 0;
   for (auto& [name, alias] : aliases_) {
     // Mixed uses: metadata stays what its author wrote, spec moves.
     if (alias.use_kept && alias.use_moved) {

@@ -8,6 +8,7 @@
 //
 // Borrows the texts that it is given. One mover belongs to one thread.
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -120,6 +121,7 @@ class Mover {
   Group group_;
   Author author_;
   std::map<std::string, Alias, std::less<>> aliases_;
+  std::size_t pasted_bytes_ = 0;  // the sum of Walker::MostPastedBytes in this pass
 };
 
 }  // namespace portcullis::autogen

@@ -461,6 +461,15 @@ void Walker::CastVotes(const Shape& root) {
   }
 }
 
+std::size_t Walker::MostPastedBytes() const {
+  std::size_t bytes = 0;
+  for (const Place& place : places_) {
+    if (place.alias != nullptr)
+      bytes += std::max(place.alias->kept_text.size(), place.alias->moved_text.size());
+  }
+  return bytes;
+}
+
 // The definition of the variable in place of its use, where the use wants the other one.
 std::optional<std::string> Walker::PasteAlias(const Place& place, bool kept) const {
   if (place.alias->defined_kept == kept) return std::nullopt;

@@ -6,6 +6,7 @@
 // optionals: in `[object].all(o, o.spec.hostPID)` the place is `o.spec`. Borrows everything. Used
 // for one expression, by one thread.
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -37,6 +38,8 @@ class Walker {
   // Tells the variables that are parts of the Pod how this expression uses them. If the whole
   // expression is such a variable, that is no use yet.
   void CastVotes(const Shape& root);
+  // Returns how many bytes Render may paste in place of variables.
+  std::size_t MostPastedBytes() const;
 
   const std::string& refusal() const { return refusal_; }
   // Whether the expression reads something that tells a workload from a Pod: `object.kind`,

@@ -520,3 +520,17 @@ class GeneratedRules(Scenario):
                 self.assertEqual(
                     [one for one, a, b in zip(requests, ours, theirs, strict=True) if a != b][:1], [], source
                 )
+
+    def test_variables_that_double_at_each_step_are_not_written_out(self):
+        def chain(length):
+            variables = [{"name": "v0", "expression": "object.spec"}] + [
+                {"name": f"v{n + 1}", "expression": f"true ? variables.v{n} : variables.v{n}"} for n in range(length)
+            ]
+            return cel_check(variables=variables, validations=[{"expression": f"has(variables.v{length}.hostPID)"}])
+
+        self.write("pod.yaml", pod())
+        self.write("short.yaml", chain(3))
+        self.cli("autogen short.yaml", 0, "object.spec.template.spec")
+        self.write("long.yaml", chain(40))
+        self.cli("autogen long.yaml", 1, "more than 1 MiB")
+        self.cli("apply long.yaml -r pod.yaml", 1)
