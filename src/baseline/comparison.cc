@@ -111,6 +111,13 @@ Comparison::Allowance* Comparison::FindMoved(const Identity& id, const Observati
 const std::string* Comparison::Take(const Identity& id, const Observation& observed) {
   const auto own = allowances_.find(id);
   Allowance* entry = own != allowances_.end() ? &own->second : FindMoved(id, observed);
+  // Releases up to 0.9 recorded most warnings about policy files as coming from stdin.
+  if (entry == nullptr && id.section == Section::kWarnings) {
+    Identity former = id;
+    former.source = kStdinSource;
+    if (const auto found = allowances_.find(former); found != allowances_.end())
+      entry = &found->second;
+  }
   if (entry == nullptr || entry->used >= entry->count) return nullptr;
   ++entry->used;
   return &entry->reason;

@@ -37,7 +37,13 @@ class Exceptions(Scenario):
         self.write("p.yaml", PINNED)
         self.write("policies/unused-exceptions.yaml", *(of_classic_team(f"team-{number}") for number in range(10)))
         self.cli("apply p.yaml policies -r r.yaml --baseline known.yaml --update-baseline", 0)
-        self.assertEqual(self.read("known.yaml").count("path: policies/unused-exceptions.yaml"), 10)
+        known = self.read("known.yaml")
+        self.assertEqual(known.count("path: policies/unused-exceptions.yaml"), 10)
+        # Release 0.9 has stored such entries with another path.
+        self.write("known.yaml", known.replace("path: policies/unused-exceptions.yaml", "path: (stdin)"))
+        self.cli("apply p.yaml policies -r r.yaml --baseline known.yaml --strict", 0)
+        self.cli("apply p.yaml policies -r r.yaml --baseline known.yaml --update-baseline", 0)
+        self.assertEqual(self.read("known.yaml"), known)
 
     def test_more_than_three_that_do_not_match_are_counted(self):
         cel = validating("p", "object.spec.containers.all(c, c.image == 'app:1')")
