@@ -104,7 +104,6 @@ struct Fetcher::Call {
       : client(*owner.client_),
         budget(first.memory.budget()),
         is_list(IsListCall(first)),
-        is_shared(is_list || (owner.sharing_ == Sharing::kAllReads && first.body.empty())),
         retry(owner.loop_, [&owner, this] { owner.Send(*this); }) {}
   ~Call() { StopAttempt(); }
 
@@ -118,14 +117,13 @@ struct Fetcher::Call {
     const auto deadline = [](const Waiter* waiter) { return waiter->fetch->deadline; };
     return *std::ranges::max(waiters, {}, deadline)->fetch;
   }
-  bool Serves(const std::string& target) const {
-    return is_shared && waiters.front()->fetch->target == target;
+  bool Lists(const std::string& target) const {
+    return is_list && waiters.front()->fetch->target == target;
   }
 
   kube::ApiClient& client;
   base::ByteBudget& budget;
   const bool is_list;
-  const bool is_shared;
   std::vector<Waiter*> waiters;  // never empty
   net::Timer retry;
   unsigned attempts = 0;
@@ -157,10 +155,9 @@ Fetcher::Fetcher(uv_loop_t* loop, std::function<void()> finished)
   mailbox_->wakeup = &wakeup_;
 }
 
-Fetcher::Fetcher(kube::ApiClient& client, std::function<void()> finished, Sharing sharing)
+Fetcher::Fetcher(kube::ApiClient& client, std::function<void()> finished)
     : Fetcher(client.loop(), std::move(finished)) {
   client_ = &client;
-  sharing_ = sharing;
 }
 
 Fetcher::~Fetcher() {
@@ -227,22 +224,22 @@ void Fetcher::StartQueued(const std::string& name) {
 
 bool Fetcher::Assign(Waiter& waiter, Lane& lane) {
   const Fetch& fetch = *waiter.fetch;
-  bool is_being_read = false;
+  bool is_being_listed = false;
   for (const std::unique_ptr<Call>& call : lane.calls) {
-    if (!fetch.body.empty() || !call->Serves(fetch.target) || call->failures != 0) continue;
+    if (!fetch.body.empty() || !call->Lists(fetch.target) || call->failures != 0) continue;
     if (call->sent == 0) {
       waiter.call = call.get();
       call->waiters.push_back(&waiter);
       return true;
     }
-    is_being_read = true;
+    is_being_listed = true;
   }
   if (lane.calls.size() == kCallsPerLane) return false;
   Call& call = *lane.calls.emplace_back(std::make_unique<Call>(*this, fetch));
   waiter.call = &call;
   call.waiters.push_back(&waiter);
-  if (is_being_read) {
-    // The call that is under way may be too old for this fetch. The new call waits until that one
+  if (is_being_listed) {
+    // The list that is under way may be too old for this fetch. The new call waits until that list
     // ends or proves slow, and other fetches can join it meanwhile.
     call.retry.Start(MillisecondsLeft(fetch) / 8);
   } else {
@@ -376,7 +373,7 @@ void Fetcher::EndCall(const Call& call, const Fetch& fetch) {
   Lane& lane = lanes_[fetch.lane];
   std::erase_if(lane.calls, [&](const std::unique_ptr<Call>& own) { return own.get() == &call; });
   for (const std::unique_ptr<Call>& next : lane.calls) {
-    if (next->attempts == 0 && next->Serves(fetch.target)) next->retry.Start(0);
+    if (next->attempts == 0 && next->Lists(fetch.target)) next->retry.Start(0);
   }
   StartQueued(fetch.lane);
 }

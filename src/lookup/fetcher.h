@@ -6,7 +6,7 @@
 // POST is not repeated. A response that does not fit into the memory for lookups is requested again
 // when there is room.
 //
-// Fetches of the same target can share one API call, but only a call that is sent after they were
+// Fetches of the same list share one API call, but only a call that is sent after they were
 // submitted. So each fetch sees every write that had completed before it was submitted.
 //
 // Use the fetcher only on the thread of the client's event loop, except for Submit().
@@ -65,14 +65,9 @@ struct Fetch {
 
 class Fetcher {
  public:
-  // Says which fetches share calls. Sharing saves calls, but a fetch may first have to wait for the
-  // call that is under way.
-  enum class Sharing : std::uint8_t { kLists, kAllReads };
-
   // `client` must outlive the fetcher. `finished` is called on the client's event loop whenever a
   // fetch is done.
-  Fetcher(kube::ApiClient& client, std::function<void()> finished,
-          Sharing sharing = Sharing::kLists);
+  Fetcher(kube::ApiClient& client, std::function<void()> finished);
   // Creates a fetcher that runs only tasks and makes no API calls.
   Fetcher(uv_loop_t* loop, std::function<void()> finished);
   ~Fetcher();
@@ -113,7 +108,6 @@ class Fetcher {
 
   uv_loop_t* const loop_;
   kube::ApiClient* client_ = nullptr;
-  Sharing sharing_ = Sharing::kLists;
   const std::function<void()> finished_;
   net::Wakeup wakeup_;
   std::uint64_t last_id_ = 0;

@@ -71,10 +71,9 @@ class Fetching : public testing::Test {
     uv_loop_close(&loop_);
   }
 
-  std::shared_ptr<Fetch> List() { return Get("/api/v1/pods"); }
-  std::shared_ptr<Fetch> Get(const std::string& target) {
+  std::shared_ptr<Fetch> List() {
     auto fetch = std::make_shared<Fetch>(memory_);
-    fetch->target = target;
+    fetch->target = "/api/v1/pods";
     fetch->deadline = std::chrono::steady_clock::now() + std::chrono::hours(1);
     fetcher_->Submit(fetch);
     uv_run(&loop_, UV_RUN_NOWAIT);
@@ -108,20 +107,6 @@ TEST_F(Fetching, SharesOnlyACallThatIsSentLater) {
   for (const auto& fetch : later) EXPECT_FALSE(fetch->done);
   Answer(2, ListText(600, true));  // there is room for one copy
   for (const auto& fetch : later) EXPECT_EQ(CountOf(*fetch), 600U);
-}
-
-TEST_F(Fetching, SharesTheReadsOfOneObjectOnlyIfAskedTo) {
-  const std::string source = "/api/v1/namespaces/vault/secrets/pull";
-  const auto alone = {Get(source), Get(source)};
-  EXPECT_EQ(calls_->started, alone.size());
-
-  fetcher_.emplace(*client_, [] {}, Fetcher::Sharing::kAllReads);
-  const auto first = Get(source);
-  const auto later = {Get(source), Get(source)};
-  Answer(3, R"({"type":"old"})");
-  EXPECT_EQ(first->Read(arena_).object.StringAt("type"), "old");
-  Answer(4, R"({"type":"new"})");
-  for (const auto& fetch : later) EXPECT_EQ(fetch->Read(arena_).object.StringAt("type"), "new");
 }
 
 TEST_F(Fetching, WaitsForMemory) {

@@ -57,7 +57,7 @@ void ClusterClient::Connect(kube::ApiServer server, std::size_t list_bytes,
                             std::unique_ptr<net::HttpTransport> transport) {
   uv_loop_init(&loop_);
   api_.emplace(&loop_, std::move(server), list_bytes, std::move(transport));
-  fetcher_.emplace(*api_, [this] { WakeWaiters(); }, lookup::Fetcher::Sharing::kAllReads);
+  fetcher_.emplace(*api_, [this] { WakeWaiters(); });
   wakeup_.emplace(&loop_, [this] { RunPosted(); });
   access_.submit = std::bind_front(&lookup::Fetcher::Submit, &*fetcher_);
 }
