@@ -221,7 +221,7 @@ class Loading(Growth):
             self.assertLess(replica.usage()[0], growth.REQUEST_MIB)
         self.write("policy.json", json.dumps(generating("{a: &a (( object.kind ))!, b: *a}")))
         self.write("pod.json", json.dumps(pod()))
-        self.assertIn("b: Pod!", self.call(BINARY, "apply", "policy.json", "-r", "pod.json"))
+        self.assertIn("b: Pod!", self.call(BINARY, "apply", "policy.json", "-r", "pod.json", "-v"))
 
     def test_a_stored_policy_shares_its_paths_and_expressions(self):
         loops = {"deny": {}}

@@ -79,6 +79,21 @@ class WriteJudge {
     return false;
   }
 
+  // An older trigger has matched since before the policy existed, and its request is unknown.
+  bool IsWantedOnlyForOlderTriggers() const {
+    const Value& object = write_.before;
+    bool is_wanted = false;
+    for (const Wish& wish : past_.WishesAt(past_.Between(write_.time, write_.time).back())) {
+      if (wish.Find(object) == nullptr) continue;
+      if (wish.Holds(object) || !IsNamedBy(object, *wish.rule) || past_.IsRequesterKnown(wish) ||
+          past_.RequestFor(*wish.rule, wish.trigger)->time >=
+              past_.LifeOf(wish.rule->policy_uid).front()->time)
+        return false;
+      is_wanted = true;
+    }
+    return is_wanted && !contract_.IsPrecious(object);
+  }
+
   void CheckDeletion() {
     const Value& object = write_.before;
     // Access does not wait for other triggers that cannot be listed.
@@ -90,6 +105,10 @@ class WriteJudge {
         const Fate then = contract_.FateOf(object, moment, time, hears_others);
         if (then.kind >= fate.kind) fate = then;
       }
+    }
+    if (fate.kind == Fate::Kind::kStays && IsWantedOnlyForOlderTriggers()) {
+      verdict_.Count("deleted: an older trigger keeps only data and custom resources");
+      return;
     }
     if (fate.kind == Fate::Kind::kStays)
       return Break(contract_.IsPrecious(object) ? "data-stays" : "objects-stay",
