@@ -177,7 +177,8 @@ class WriteJudge {
     if (trigger.is_null() || !write_.before.is_null()) return;
     const auto is_replaced = [&](const std::string& key) {
       const Value successor = past_.At(key, Horizon());
-      return !successor.is_null() &&
+      // A successor that is gone again gets nothing.
+      return !successor.is_null() && UidOf(past_.At(key, write_.time)) == UidOf(successor) &&
              past_.CreationOf(successor).version > past_.CreationOf(trigger).version;
     };
     const auto is_for_deletion = [&](const Rule& rule) {
