@@ -113,6 +113,16 @@ void ASharedObjectKeepsItsTriggerUnderAnotherRule(PromiseCluster& c, bool is_spl
   Expect(TriggerUidOf(c.Find(shared.Key())) == c.Uid(Trigger{"b"}.Key()));
 }
 
+void SharingAnObjectStartsNoRuleForAnOlderTrigger(PromiseCluster& c) {
+  const Manifest owner = kBinding.With("<user>");
+  c.Apply({{owner}});
+  c.AddTrigger("a");
+  c.RunFor(kGracePeriod);
+  c.Apply({.objects = {owner, kConfigMap.With("<user>")}, .name = "new"});
+  c.Rest();
+  Expect(c.Has(owner.Key()) && !c.Has(kConfigMap.Key()));
+}
+
 void ABindingGoesAlthoughAnotherKindOfTriggerIsThrottled(PromiseCluster& c) {
   c.Apply({.objects = {kBinding}, .triggers = {"Deployment", "StatefulSet"}});
   c.AddTrigger("a");
@@ -276,6 +286,7 @@ void RunShareExamples() {
     Try<ABindingWaitsForABriefDelayOfItsTakeover>(ClusterWide(), flag);
   }
   Try<ABindingGoesAlthoughAnotherKindOfTriggerIsThrottled>(ClusterWide());
+  Try<SharingAnObjectStartsNoRuleForAnOlderTrigger>(ClusterWide());
   Try<DataWaitsWhileTheWatchOfItsTriggersFails>(ClusterWide());
   Try<DataPassesOnTwiceWhileItsWatchIsSilent>(ClusterWide());
   Try<DataWaitsForATriggerThatCannotTakeItOver>(ClusterWide());

@@ -15,7 +15,7 @@ using doc::Value;
 
 // A journal key hashes the rule's ID together with one of these purposes.
 constexpr std::string_view kRequestPurpose;
-// Releases up to 0.9 stored a request under this purpose just before a takeover.
+// A request under this purpose is kept only for a takeover.
 constexpr std::string_view kOfferPurpose = "\noffer";
 constexpr std::string_view kServedPurpose = "\nowed";
 constexpr std::string_view kHoldsPurpose = "\nbehind";
@@ -141,6 +141,16 @@ std::string GenerateRecords::CreationRequestOf(const std::string& trigger_uid) c
 void GenerateRecords::SetRequest(const Owner& owner, const std::string& request) {
   const std::lock_guard lock(mutex_);
   Put(EntryKeyOf(owner, kRequestPurpose), request);
+}
+
+void GenerateRecords::SetSpareRequest(const Owner& owner, const std::string& request) {
+  const std::lock_guard lock(mutex_);
+  Put(EntryKeyOf(owner, kOfferPurpose), request);
+}
+
+bool GenerateRecords::HasOwnRequest(const Owner& owner) const {
+  const std::lock_guard lock(mutex_);
+  return entries_.contains(EntryKeyOf(owner, kRequestPurpose));
 }
 
 bool GenerateRecords::IsServed(const Owner& owner) const {

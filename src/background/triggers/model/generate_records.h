@@ -88,6 +88,10 @@ class GenerateRecords {
   // Returns the trigger's creation if any cluster-wide rule has stored it, or "".
   std::string CreationRequestOf(const std::string& trigger_uid) const;
   void SetRequest(const Owner& owner, const std::string& request);
+  // Stores a request for a trigger that the rule does not serve, but may take an object over for.
+  // RequestOf returns it, but HasOwnRequest does not count it.
+  void SetSpareRequest(const Owner& owner, const std::string& request);
+  bool HasOwnRequest(const Owner& owner) const;
   // A rule *serves* a trigger if it creates that trigger's missing objects. The mark is for a
   // trigger of which nothing else shows that.
   bool IsServed(const Owner& owner) const;

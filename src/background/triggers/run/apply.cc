@@ -201,7 +201,11 @@ class Applier {
     if (evaluation_.borrowed_request().empty() || names_.empty() ||
         (!is_served_ && std::ranges::none_of(names_, is_generated)))
       return false;
-    records_.SetRequest(owner_, evaluation_.borrowed_request());
+    if (is_served_) {
+      records_.SetRequest(owner_, evaluation_.borrowed_request());
+    } else {
+      records_.SetSpareRequest(owner_, evaluation_.borrowed_request());
+    }
     out_.has_stored_request = true;
     return out_.awaits_journal = !run_.writer.plan;
   }
@@ -214,7 +218,7 @@ class Applier {
     // The next leader can find these reasons again. The others need a mark in the journal.
     bool is_evident = false;
     if (rule_.needs_request()) {
-      is_evident = !records_.RequestOf(owner_).empty() || (has(kExisting) && !has(kOnceCreated));
+      is_evident = records_.HasOwnRequest(owner_) || (has(kExisting) && !has(kOnceCreated));
     } else {
       is_evident =
           has(kExisting) || (rule_.follows_watch() &&
