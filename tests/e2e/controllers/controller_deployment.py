@@ -131,8 +131,8 @@ def compare():
     scan("--compare-reports")
     scan("--plan")
     cluster.patch(DOWNSTREAM, {"data": {"level": "drifted"}})
-    check("the plan shows drift", "drifted" in scan("--plan", 1, compat=()))
-    check("with --kyverno-compat, the plan holds it", "hold ConfigMap shop/settings" in scan("--plan"))
+    for compat in (), ("--kyverno-compat",):
+        check("the plan holds what has drifted", "hold ConfigMap shop/settings" in scan("--plan", compat=compat))
     cluster.patch(DOWNSTREAM, {"data": {"level": "1"}})
     cluster.patch(report, {"results": [report["results"][0] | {"result": "pass"}]})
     check("the comparison shows a different result", "shop/old" in scan("--compare-reports", 1))
