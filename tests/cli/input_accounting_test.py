@@ -261,7 +261,7 @@ class Accounting(Scenario):
             self.assertEqual(
                 self.cli(
                     f"apply policy.yaml -r app.yaml --limit {limit}", 0, f"{3 - limit} mutated or generated"
-                ).count("greeting"),
+                ).count("generated ConfigMap"),
                 limit,
             )
 
