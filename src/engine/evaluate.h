@@ -145,7 +145,8 @@ struct Answer {
   std::span<const policy::PolicyInfo* const> unconverted = {};
   // Options::manifest already exists in a cluster, so `produced` applies even after a denial.
   bool is_existing = false;
-  std::span<const policy::ObjectChange> changes = {};  // with Options::rows
+  // The changes that policies have made to the object. The list is empty without Options::rows.
+  std::span<const policy::ObjectChange> changes = {};
 };
 
 Answer Evaluate(const Snapshot& snapshot, const match::AdmissionRequest& request,

@@ -59,7 +59,7 @@ void AddVariableReads(const doc::Value& value, std::set<std::string>& reads) {
   }
 }
 
-// The different errors in a text of the API server: `"undefined field 'limits'"`.
+// Returns each distinct error in a message of the API server, such as "undefined field 'limits'".
 std::string ShortTexts(std::string_view message) {
   std::size_t begin = 0;
   std::vector<std::string_view> seen;

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_SERVER_EXCEPTION_USES_H_
 #define PORTCULLIS_SERVER_EXCEPTION_USES_H_
 
-// Counts the results in which each PolicyException exempted something, and its log lines. Copies of
-// this object share their counters. It is thread-safe after construction.
+// Counts the results in which each PolicyException exempted something, and limits the log lines
+// about each. Copies of this object share their counters. It is thread-safe after construction.
 
 #include <array>
 #include <atomic>

@@ -45,7 +45,7 @@ class TenantShares {
   // Returns true if the tenant's policies must not run on the loop now.
   bool IsUsedUp(std::string_view tenant, Time now) const;
   void Charge(std::string_view tenant, std::chrono::nanoseconds cpu, Time now);
-  // Returns the sum of all charges.
+  // Returns the CPU time that Charge has counted for all tenants together.
   std::chrono::nanoseconds charged() const { return charged_; }
 
  private:

@@ -33,8 +33,8 @@ namespace {
 
 // A search cannot be interrupted, and some take quadratic time, so a larger `spec` is not searched.
 constexpr std::size_t kLargestSearchedSpec = std::size_t{128} << 10;
-// If the warnings of a response have more characters than 4,096, the API server cuts each of them,
-// and drops the last. The rest of that room is for the line that says what was left out.
+// The API server shortens or drops the warnings of a response if together they exceed 4,096
+// characters. This limit leaves room for a last warning that says how many were left out.
 constexpr std::size_t kRoomForWarnings = 3900;
 constexpr std::size_t kLongestMistake = 1000;
 

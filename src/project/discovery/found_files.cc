@@ -380,7 +380,7 @@ bool FoundFiles::Explains(const base::Error& problem, InputUse use) {
   const std::string& path = problem.span.file;
   if (problem.code == base::ErrorCode::kIo || problem.code == base::ErrorCode::kResourceLimit)
     return false;
-  // The other documents of a template are checked, so each that is not is an unchecked input.
+  // A template's other documents are checked, so each skipped document is an unchecked input.
   if (HasActions(path) ? problem.code != base::ErrorCode::kSyntax
                        : templates_.contains(path) && judged_.contains({use, path})) {
     record_.AddGap({{.gap = Gap::kTemplate,

@@ -60,9 +60,9 @@ bool MayBeOriginal(const doc::Value& object);
 // gives a copy away even if it is as new as its original.
 bool HasNameDigest(const doc::Value& object);
 doc::Value WithNameDigest(const doc::Value& object, base::Arena& arena);
-// Returns whether the object counts as an original in a decision about its deletion. If its times
-// leave a doubt, an RBAC object does, because access must end. Any other object may have a user's
-// data, so it is kept and listed.
+// Returns true if a controller has generated the object, and false for a copy. If the times in its
+// managedFields leave a doubt, an RBAC object counts as generated, because access must end. Any
+// other object then counts as a copy, because it may have a user's data.
 bool CountsAsOriginal(const ApiResource& resource, const doc::Value& object);
 
 // Returns `object` with the labels that link it to a GeneratingPolicy, a trigger and a source.

@@ -85,8 +85,8 @@ class Asker {
   }
 
  private:
-  // Another rule takes a shared object over for the trigger that it follows now, if it can, so that
-  // renaming a policy changes no content. The lists that follow find any error again.
+  // Asks first about the trigger that each object follows now, so that renaming a policy changes no
+  // content. A failed read is ignored here, because Ask reads that trigger again.
   void AskTriggersOfHolders(const ResourcePtr& resource, const std::vector<Inquiry*>& inquiries) {
     for (Inquiry* one : inquiries) {
       const ObjectRef& trigger = one->trigger;

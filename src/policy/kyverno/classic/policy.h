@@ -161,7 +161,7 @@ struct Policy {
   std::vector<ActionOverride> overrides;
   RequestConditions request_conditions;
   std::vector<std::shared_ptr<const Rule>> rules;
-  Exceptions exceptions;  // that name the policy
+  Exceptions exceptions;  // the exceptions that name the policy
   Exceptions container_exceptions;
   // The set makes the next three members, once all exceptions are attached.
   ExceptionIndex exception_index;
