@@ -10,6 +10,7 @@
 #include <sys/random.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <filesystem>
@@ -68,9 +69,24 @@ std::size_t AllowedProcessors() {
 }
 
 void LowerThreadPriority() {
-  // On Linux, each thread has its own nice value.
-  const auto self = static_cast<id_t>(::gettid());
-  ::setpriority(PRIO_PROCESS, self, ::getpriority(PRIO_PROCESS, self) + 5);
+  // The argument of sched_setattr(2), which glibc does not declare.
+  struct Attributes {
+    std::uint32_t size = sizeof(Attributes);
+    std::uint32_t policy = SCHED_OTHER;
+    std::uint64_t flags = 0;
+    std::int32_t nice = 0;
+    std::uint32_t priority = 0;
+    std::uint64_t runtime = 0;
+    std::uint64_t deadline = 0;
+    std::uint64_t period = 0;
+  };
+  // On Linux, each thread has its own nice value, which sets its share of a busy processor. Since
+  // Linux 6.12, a thread that asks for long time slices also gives way at once to one that wakes
+  // up.
+  constexpr std::uint64_t kLongestSliceNanoseconds = 100'000'000;
+  const Attributes lower{.nice = ::getpriority(PRIO_PROCESS, static_cast<id_t>(::gettid())) + 5,
+                         .runtime = kLongestSliceNanoseconds};
+  ::syscall(SYS_sched_setattr, 0, &lower, 0);
 }
 
 std::optional<std::uint64_t> RandomSeed() {
