@@ -9,7 +9,7 @@
 
 namespace portcullis::controllers {
 
-inline constexpr std::size_t kTriggerJobs = 10;
+inline constexpr std::size_t kTriggerJobs = 12;
 // Work that has failed for long is retried for this many triggers at a time.
 inline constexpr std::size_t kMostJobsOfRetries = 2;
 // All tenants together get this many jobs, and each gets one.

@@ -4,7 +4,7 @@
 // The work queue of generate and mutate-existing rules. Its key is the UID of a *trigger*, which is
 // an object that a rule matches, such as a Namespace. One job in the thread pool runs the rules
 // that wait for a trigger, but each rule is retried separately. Work that still fails after a few
-// quick attempts is set aside, and is retried for only two triggers at a time. Ten jobs run at
+// quick attempts is set aside, and is retried for only two triggers at a time. Twelve jobs run at
 // once. The namespaced rules of one namespace get one of them at a time, and all namespaced rules
 // get two. docs/internals/controller-internals.md explains the order of the work.
 //
