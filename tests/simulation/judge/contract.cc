@@ -198,6 +198,11 @@ Fate Contract::FateByTable(const Value& object, const Moment& moment) const {
   return {sort == Sort::kCustomResource ? kGoesAfterGrace : kGoesAtOnce, "its trigger has changed"};
 }
 
+bool Contract::IsLastVersionLost(const Write& deletion) const {
+  const bool is_late = past_.HasTrouble(deletion.time, deletion.time, Trouble::Kind::kDelay);
+  return past_.ForgetsHistory(deletion.time, is_late ? kForever : deletion.time + kFewSeconds);
+}
+
 std::string_view Contract::WhyItMayStay(const Value& object) const {
   const Evidence& evidence = past_.evidence();
   const bool is_access = SortOf(object) == Sort::kAccess;
@@ -211,12 +216,13 @@ std::string_view Contract::WhyItMayStay(const Value& object) const {
   }
   if (!past_.last().HasPolicyOf(object)) {
     const Write& deletion = *past_.LifeOf(LastRuleOf(object, past_.last())->policy_uid).back();
-    if (past_.HasTrouble(deletion.time, evidence.rest, Trouble::Kind::kCompaction) &&
-        (past_.HasTrouble(deletion.time, deletion.time + kFewSeconds, Trouble::Kind::kOutage) ||
-         past_.HasTrouble(deletion.time, deletion.time + kFewSeconds, Trouble::Kind::kBadCalls)))
+    const auto meets = [&](Trouble::Kind kind) {
+      return past_.HasTrouble(deletion.time, deletion.time + kFewSeconds, kind);
+    };
+    if (past_.ForgetsHistory(deletion.time, evidence.rest) &&
+        (meets(Trouble::Kind::kOutage) || meets(Trouble::Kind::kBadCalls)))
       return "its policy was deleted in a long outage";
-    if (past_.HasTrouble(deletion.time, deletion.time + kFewSeconds, Trouble::Kind::kCompaction))
-      return "its policy was deleted just as the API server lost its history";
+    if (!is_access && IsLastVersionLost(deletion)) return "its policy's last version is unknown";
   }
   const Wish* wish = HoldersWish(object, past_.last());
   if (is_access || wish == nullptr || wish->outcome.answers.empty()) return "";

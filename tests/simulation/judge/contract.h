@@ -66,6 +66,9 @@ class Contract {
   // Returns the wish of the object's holder, or null if that rule does not match that trigger.
   const Wish* HoldersWish(const Value& object, const Moment& moment) const;
   Fate FateByTable(const Value& object, const Moment& moment) const;
+  // Returns whether the API server has forgotten a policy before the controllers could read this
+  // deletion of it.
+  bool IsLastVersionLost(const Write& deletion) const;
 
   const Timeline& past_;
 };

@@ -146,4 +146,10 @@ bool Timeline::HasTrouble(std::uint64_t from, std::uint64_t to,
   });
 }
 
+bool Timeline::ForgetsHistory(std::uint64_t from, std::uint64_t to) const {
+  return std::ranges::any_of(evidence_.troubles, [&](const Trouble& trouble) {
+    return trouble.kind == Trouble::Kind::kCompaction && trouble.from >= from && trouble.from <= to;
+  });
+}
+
 }  // namespace portcullis::simulation

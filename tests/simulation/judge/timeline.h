@@ -86,6 +86,8 @@ class Timeline {
   // Returns whether trouble of this kind, or of any kind, can have had an effect in this time.
   bool HasTrouble(std::uint64_t from, std::uint64_t to,
                   std::optional<Trouble::Kind> kind = std::nullopt) const;
+  // Returns whether the API server has forgotten its history of changes in this time.
+  bool ForgetsHistory(std::uint64_t from, std::uint64_t to) const;
 
  private:
   ApiServer& server_;
