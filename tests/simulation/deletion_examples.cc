@@ -253,8 +253,42 @@ void APolicyThatIsDeletedInALongOutageLeavesEverything(PromiseCluster& c) {
   all.ExpectFates(kAllStay);
 }
 
-void APolicyThatOrphansAtTheLastMomentLeavesEverything(PromiseCluster& c) {
+// An API server that restarts forgets its history.
+void APolicyThatIsDeletedAfterARestartOfTheServerTakesItsObjects(PromiseCluster& c,
+                                                                 bool is_in_outage) {
   EverySort all(c, {});
+  const auto remove = [&c] {
+    c.ExpireHistory();
+    c.Add(Manifest{.name = "unrelated"});
+    c.RemovePolicy();
+  };
+  is_in_outage ? all.InOutage(remove) : remove();
+  all.ExpectFates(kAfterDeletionOfPolicy);
+}
+
+void APolicyThatIsDeletedJustBeforeARestartOfTheServerTakesItsAccess(PromiseCluster& c) {
+  EverySort all(c, {});
+  c.StallPolicies(kStep);
+  c.RemovePolicy({}, /*wait=*/0);
+  c.ExpireHistory();
+  all.ExpectFates(With(kAllStay, kAfterGrace, {&Fates::binding}));
+}
+
+void ARuleThatIsDeletedAfterARestartOfTheServerTakesItsObjects(PromiseCluster& c, bool orphans) {
+  EverySort all(c, {});
+  all.InOutage([&] {
+    c.ExpireHistory();
+    all.policy.orphans = orphans;
+    c.Apply(all.policy);
+    c.Apply({{Manifest{.kind = "ResourceQuota"}}});
+  });
+  all.ExpectFates(orphans ? kAllStay : kAfterDeletionOfPolicy);
+}
+
+void APolicyThatOrphansAtTheLastMomentLeavesEverything(PromiseCluster& c,
+                                                       bool has_server_restarted) {
+  EverySort all(c, {});
+  if (has_server_restarted) c.ExpireHistory();
   all.policy.orphans = true;
   c.Apply(all.policy, /*wait=*/0);
   c.RemovePolicy();
@@ -495,6 +529,9 @@ void RunDeletionExamples() {
     Try<ATriggerThatStopsMatchingKeepsOnlyItsData>(Generating(), flag);
     Try<AnEditOfTheRuleDeletesAfterTheGracePeriod>(Generating(), flag);
     Try<ADeletedPolicyLeavesItsClonesAndData>(Generating(), flag);
+    Try<APolicyThatIsDeletedAfterARestartOfTheServerTakesItsObjects>(Generating(), flag);
+    Try<ARuleThatIsDeletedAfterARestartOfTheServerTakesItsObjects>(Classic(), flag);
+    Try<APolicyThatOrphansAtTheLastMomentLeavesEverything>(ClusterWide(), flag);
     Try<AChangedLookupDeletesOnlyAccessAndClones>(Generating(), flag);
     Try<AKeptNamespaceKeepsEverythingInItButAccess>(ClusterWide(), flag);
     Try<WhoeverLeavesAListLosesTheBinding>(Generating(), flag);
@@ -506,7 +543,7 @@ void RunDeletionExamples() {
   Try<TheTimeCountsAsAChangeOfTheTrigger>(ClusterWide());
   Try<ADeletedRuleCountsLikeItsPolicy>(Classic());
   Try<APolicyThatIsDeletedInALongOutageLeavesEverything>(ClusterWide());
-  Try<APolicyThatOrphansAtTheLastMomentLeavesEverything>(ClusterWide());
+  Try<APolicyThatIsDeletedJustBeforeARestartOfTheServerTakesItsAccess>(ClusterWide());
   Try<DeletingThePolicyCrdInTheGracePeriodLeavesEverything>(ClusterWide());
   Try<AChangedLookupOverridesAnEditOfTheRule>(ClusterWide());
   Try<AfterAnEditOfTheRuleOnlyAccessGoesAtOnceWithItsTrigger>(ClusterWide());

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <optional>
-#include <set>
 #include <utility>
 
 #include "background/triggers/model/timed_decisions.h"
@@ -50,6 +49,7 @@ void RemovedRules::RetryFailed() {
 void RemovedRules::NoteRemoved(const std::string& id) {
   records_.at(id).is_removed = true;
   removals_.erase(id);
+  seen_.erase(id);
   OnUnloaded(id);
   settled_(id);
 }
@@ -66,15 +66,17 @@ void RemovedRules::Reconcile(const std::string& id, const controllers::WorkQueue
     NoteRemoved(id);
     return done({});
   }
-  jobs_.Run([id, record, recent = policy_versions_[PolicyKey::OfRule(id).kind][0]](
-                Environment& env) { return LastSettings(env.client, id, record, recent); },
+  jobs_.Run([id, record](Environment& env) { return LastSettings(env.client, id, record); },
             [this, id, done, weak = std::weak_ptr(removals_.at(id))](
                 const base::Result<std::optional<RuleRecord>>& last) {
               constexpr std::uint64_t kSlowRetryMilliseconds = 60'000;
+              // A search of the history takes seconds, and can miss events on a busy API server.
+              constexpr unsigned kSearchesOfHistory = 3;
               if (weak.expired() || !records_.contains(id)) return done({});
               RuleRecord& removed = records_.at(id);
               if (last.ok() && !*last) {
                 removals_.erase(id);
+                NoteSeen(id);
                 settled_(id);
                 return done({});
               }
@@ -84,14 +86,20 @@ void RemovedRules::Reconcile(const std::string& id, const controllers::WorkQueue
                 Removal& removal = *removals_.at(id);
                 if (std::exchange(removal.problem, last.error().message) != last.error().message)
                   env_.Fail(Controller::kGenerate, "the removed rule " + id, last.error());
-                const bool is_slow = ++removal.errors >= Failures::kQuickAttempts;
-                if (!is_slow || IsTransient(last.error())) return done({true});
+                const bool is_forgotten = last.error().code == base::ErrorCode::kInvalid;
+                const unsigned attempts =
+                    is_forgotten ? kSearchesOfHistory : Failures::kQuickAttempts;
+                if (++removal.errors < attempts || IsTransient(last.error())) return done({true});
                 if (last.error().code == base::ErrorCode::kForbidden)
                   return done({true, kSlowRetryMilliseconds});
                 // The rule's last version is unknown, and may have asked to keep the objects.
+                // Unless there was an outage, the known version is recent enough to end access.
                 removed.deletes = false;
+                removed.ends_access = seen_.contains(id);
                 env_.Fail(Controller::kGenerate,
-                          "the downstreams of the removed rule " + id + " are kept", last.error());
+                          "the objects of the removed rule " + id + " are kept" +
+                              (removed.ends_access ? ", apart from access" : ""),
+                          last.error());
               } else if (IsTransient(last.error())) {
                 return done({true});
               }
@@ -108,23 +116,6 @@ void RemovedRules::ForgetEnded(const std::function<bool(const std::string& id)>&
     return true;
   };
   if (std::erase_if(removed_at_, has_ended) != 0) Share();
-}
-
-void RemovedRules::NoteVersions() {
-  std::set<std::string> kinds;
-  for (const auto& item : records_) {
-    const std::string kind = PolicyKey::OfRule(item.first).kind;
-    if (!item.second.deletes || item.second.api_version.empty() || !kinds.insert(kind).second)
-      continue;
-    jobs_.Run(
-        [item](Environment& env) {
-          return CurrentVersion(env.client, item.first, item.second).value_or(0);
-        },
-        [this, kind](std::int64_t version) {
-          auto& versions = policy_versions_[kind];
-          if (version != 0) versions = {versions[1] != 0 ? versions[1] : version, version};
-        });
-  }
 }
 
 std::size_t RemovedRules::busy() const {

@@ -5,12 +5,12 @@
 // version what becomes of its objects. A policy that only fails to compile is not removed. The
 // sweeps do the rest. Use the class only on the thread of the event loop.
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "background/environment.h"
@@ -28,10 +28,9 @@ class RemovedRules {
 
   void OnUnloaded(const std::string& id);
   void OnLoaded(const std::string& id);
+  // Notes that the rule's policy has existed while this replica was the leader.
+  void NoteSeen(const std::string& id) { seen_.insert(id); }
   void RetryFailed();
-  // Notes a recent resourceVersion for each kind of policy, from which a watch can later find the
-  // last version of a deleted policy. Call it about once a minute.
-  void NoteVersions();
   // Forgets the rules that were removed more than a grace period ago, unless `has_objects` is true
   // for them. Until then, other rules may use the requests that they have stored.
   void ForgetEnded(const std::function<bool(const std::string& id)>& has_objects);
@@ -60,9 +59,8 @@ class RemovedRules {
   // When this leader learnt of each confirmed removal, by the event loop's clock.
   std::map<std::string, std::uint64_t> removed_at_;
   std::shared_ptr<const RemovedRuleSet> confirmed_ = std::make_shared<RemovedRuleSet>();
-  // Maps a policy kind to the resourceVersions from the last two calls of NoteVersions, older
-  // first.
-  std::map<std::string, std::array<std::int64_t, 2>> policy_versions_;
+  // The IDs that NoteSeen has got. The removal of such a rule did not fall into an outage.
+  std::set<std::string> seen_;
   Jobs jobs_;
   controllers::WorkQueue queue_;
 };

@@ -132,6 +132,8 @@ void TriggerController::Update() {
     NoteRecording(*state);
     if (state->digest == 0) state->since.seconds = std::numeric_limits<std::int64_t>::max();
     if (state->digest != rule.digest) lifecycle_.Hurry(rule.id);
+    if (state->digest == rule.digest)
+      checkpoint_.rules[rule.id].generation = rule.policy->generation;
     synchronizes = synchronizes || rule.synchronizes;
   }
   std::erase_if(rules_, [](const auto& item) { return item.second->rule == nullptr; });
@@ -183,6 +185,7 @@ void TriggerController::ReconcileRule(const std::string& id,
   RuleRecord fresh{.api_version = rule.policy->uid.empty() ? "" : rule.policy->api_version,
                    .policy_uid = rule.policy->uid,
                    .since = {},
+                   .generation = rule.policy->generation,
                    .match_digest = rule.match_digest,
                    .is_recorded = IsRecorded(rule)};
   fresh.TakeSettingsOf(rule);
@@ -211,6 +214,7 @@ void TriggerController::BeginVersion(ActiveRule& state, RuleRecord fresh, const 
   fresh.digest = is_known ? record.digest : 0;
   // The new version is 0 if the policy is gone.
   fresh.version = written.version != 0 ? written.version : record.version;
+  if (written.version != 0 || !is_known) removed_.NoteSeen(state.id);
   fresh.steady_digest = record.steady_digest;
   fresh.steady_release = record.steady_release;
   fresh.resources = record.resources;
@@ -524,7 +528,6 @@ void TriggerController::Tidy() {
   for (const auto& [id, record] : checkpoint_.rules) {
     if (!rules_.contains(id)) removed_.OnUnloaded(id);
   }
-  removed_.NoteVersions();
   removed_.ForgetEnded([&](const std::string& id) {
     return checkpoint_.rules.contains(id) && checkpoint_.rules.at(id).lists_objects &&
            env_.enabled.generate && (!generated.has_listed_all() || generated.HoldsAny({id, {}}));

@@ -28,8 +28,10 @@ struct RuleRecord {
   // When the rule got its present `match`. Older triggers run only if the rule asks for that, as
   // with `generateExisting`.
   Moment since;
-  // A resourceVersion at which the policy contained the rule.
+  // The policy's resourceVersion when a leader last read it, or 0.
   std::int64_t version = 0;
+  // The generation of the policy from which the settings below come, or 0 if that is unknown.
+  std::int64_t generation = 0;
   // The digest of the last version of the rule that has run for all its triggers, or 0.
   std::int64_t digest = 0;
   // The digest of what the rule matches. If that changes, `since` starts again.
@@ -42,6 +44,8 @@ struct RuleRecord {
   //
   // They are deleted, as far as the table of deletions allows.
   bool deletes = false;
+  // Only access is deleted, because the rule's last version is unknown.
+  bool ends_access = false;
   // `portcullis triggers list` shows those that remain.
   bool lists_objects = false;
   bool clones_list = false;

@@ -1,6 +1,7 @@
 #include "background/triggers/run/rule_life.h"
 
 #include <algorithm>
+#include <numeric>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -43,6 +44,38 @@ bool LeadsTo(const Value& event, const Value& policy) {
              IntegerAt(policy, {"metadata", "generation"});
 }
 
+// Returns true if no edit lies between the version in `record` and this version of the policy.
+bool FollowsDirectly(const Value& policy, const RuleRecord& record) {
+  return MetadataField(policy, "uid") == record.policy_uid &&
+         IntegerAt(policy, {"metadata", "generation"}) <= record.generation + 1;
+}
+
+// Copies the settings from the last version of the policy that had the rule into `record`. `policy`
+// is the present version, or null.
+//
+// The API server keeps only its recent watch events, and does not say how far back they reach. So
+// this bisects the resourceVersions, until the events from one of them show that last version.
+base::Result<void> ReadLastSettings(ClusterClient& client, const ObjectRef& ref,
+                                    const Value& policy, const std::string& id,
+                                    RuleRecord& record) {
+  if (!policy.is_null() && FollowsDirectly(policy, record)) return {};
+  base::Arena arena;
+  PC_ASSIGN(const Value list, client.Get(ref.resource->Path(ref.ns) + "?limit=1", arena));
+  std::int64_t too_old = 0;
+  std::int64_t too_new = CreationOf(list).version;
+  for (std::int64_t from = std::max<std::int64_t>(record.version, 1); from > too_old;
+       from = std::midpoint(too_old, too_new)) {
+    const auto events = client.History(ref, std::to_string(from), arena);
+    if (!events.ok() && events.error().code != base::ErrorCode::kNotFound) return events.error();
+    (events.ok() ? too_new : too_old) = from;
+    if (!events.ok() || events->empty() || !LeadsTo(events->back(), policy)) continue;
+    bool is_known = FollowsDirectly(MapAt(events->front(), "object"), record);
+    for (const Value& event : *events) is_known |= ReadSettings(MapAt(event, "object"), id, record);
+    if (is_known) return {};
+  }
+  return base::Error(base::ErrorCode::kInvalid, "the last version of the policy is not known");
+}
+
 }  // namespace
 
 base::Result<Moment> WrittenAt(ClusterClient& client, const std::string& id,
@@ -60,14 +93,6 @@ base::Result<Moment> WrittenAt(ClusterClient& client, const std::string& id,
   return out;
 }
 
-base::Result<std::int64_t> CurrentVersion(ClusterClient& client, const std::string& id,
-                                          const RuleRecord& record) {
-  base::Arena arena;
-  PC_ASSIGN(const ObjectRef ref, PolicyOf(client, id, record));
-  PC_ASSIGN(const Value list, client.Get(ref.resource->Path() + "?limit=1", arena));
-  return CreationOf(list).version;
-}
-
 bool IsGoneNow(ClusterClient& client, const std::string& id, RuleRecord record) {
   if (record.api_version.empty()) return false;
   const base::Result<ObjectRef> ref = PolicyOf(client, id, record);
@@ -78,21 +103,16 @@ bool IsGoneNow(ClusterClient& client, const std::string& id, RuleRecord record) 
 }
 
 base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, const std::string& id,
-                                                     RuleRecord record, std::int64_t recent) {
+                                                     RuleRecord record) {
   base::Arena arena;
   PC_ASSIGN(const ObjectRef ref, PolicyOf(client, id, record));
-  // Read the policy's watch history, because a user may have told it to keep its generated objects
-  // just before deleting it.
-  auto history = client.History(ref, std::to_string(record.version), arena);
-  if (!history.ok() && recent > record.version)
-    history = client.History(ref, std::to_string(recent), arena);
   PC_ASSIGN(const Value policy, client.Get(ref.Path(), arena));
   if (ReadSettings(policy, id, record)) return std::optional<RuleRecord>();
-  if (!history.ok()) return history.error();
-  if (history->empty() || !LeadsTo(history->back(), policy))
-    return base::Error(base::ErrorCode::kInvalid, "the last version of the policy is not known");
-  for (const Value& event : *history) ReadSettings(MapAt(event, "object"), id, record);
-  record.deletes = record.deletes && schema::IsLabelValue(ref.name);
+  if (schema::IsLabelValue(ref.name)) {
+    PC_TRY(ReadLastSettings(client, ref, policy, id, record));
+  } else {
+    record.deletes = false;
+  }
   if (!record.deletes) return std::optional(std::move(record));
   PC_ASSIGN(const bool has_lost_crd, HasLostCrd(client, id, record));
   if (has_lost_crd)

@@ -7,7 +7,6 @@
 // `id` names the rule, as in "ClusterPolicy//defaults/add-quota", and `record` is what the leader
 // has stored about it. The functions block on the API server, so call them from a job.
 
-#include <cstdint>
 #include <optional>
 #include <string>
 
@@ -21,11 +20,6 @@ namespace portcullis::background {
 base::Result<Moment> WrittenAt(ClusterClient& client, const std::string& id,
                                const RuleRecord& record);
 
-// Lists the policies of the rule's kind, and returns the resourceVersion of the list. A later watch
-// can start there.
-base::Result<std::int64_t> CurrentVersion(ClusterClient& client, const std::string& id,
-                                          const RuleRecord& record);
-
 // Returns whether the API server confirms that the rule or its policy no longer exists. Returns
 // false after an error, and for a policy from a file.
 bool IsGoneNow(ClusterClient& client, const std::string& id, RuleRecord record);
@@ -33,11 +27,10 @@ bool IsGoneNow(ClusterClient& client, const std::string& id, RuleRecord record);
 // Returns `record` with the settings that a removed rule had last, because a user may have told it
 // to keep its objects just before deleting it. Returns nullopt if the rule still exists.
 //
-// It replays the policy's watch events from the resourceVersion in `record`. If that fails, it
-// starts from `recent`, an earlier result of CurrentVersion. Expired events are an error. So is a
-// deleted CRD, because removing the CRD of the policies must not delete their generated objects.
+// It fails with kInvalid if the API server has forgotten that version. It also fails if the
+// policy's CRD was deleted, because that must not delete the generated objects.
 base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, const std::string& id,
-                                                     RuleRecord record, std::int64_t recent);
+                                                     RuleRecord record);
 
 // Returns true if the CRD of the rule's policy has been deleted. That happens when Kyverno is
 // uninstalled, and deletes all policies.

@@ -119,8 +119,8 @@ class SweepPass {
     RuleRecord settings = record == nullptr ? RuleRecord() : *record;
     UnwantedObject& facts = one.facts;
     if (rule == nullptr) {
-      facts.rule =
-          settings.is_removed && settings.deletes ? RuleChange::kDeleted : RuleChange::kOrphaned;
+      const bool deletes = settings.deletes || (settings.ends_access && inquiry.is_access);
+      facts.rule = settings.is_removed && deletes ? RuleChange::kDeleted : RuleChange::kOrphaned;
       one.is_listed = settings.is_removed && settings.lists_objects;
     } else {
       const bool is_same = settings.IsSteady(*rule) || rule->WorksAs(note.rule_digest);

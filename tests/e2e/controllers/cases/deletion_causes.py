@@ -1,5 +1,6 @@
 """A generated object that nobody wants is deleted at once if its trigger is the cause, and otherwise after the grace period."""
 
+import contextlib
 import itertools
 import json
 import pathlib
@@ -7,7 +8,7 @@ import time
 
 from framework.installation import eventually
 from framework.objects import CEL, thing
-from stage import SLOWDOWN, check
+from stage import DISABLED, NO_ANSWER, PATIENCE, SLOWDOWN, check
 
 from controllers.cases.common import (
     GRACE,
@@ -27,6 +28,8 @@ from controllers.cases.common import (
     uid_of,
     writes,
 )
+
+import server
 
 V1, V2 = {"v": "1"}, {"v": "2"}
 RANDOM = {"password": "{{ random('[a-z]{16}') }}"}
@@ -453,6 +456,32 @@ def test_edited_rule_waits(site, ns):
     site.patch(policy, policy)
     becomes("undoing the edit ends it", lambda: backlog(site, "deleting"), [])
     check("an update of the trigger has not cut it short", not deletions(replica), deletions(replica))
+
+
+def is_serving(site):
+    with contextlib.suppress(*NO_ANSWER):
+        return all(site.api.req("GET", path)[0] == 200 for path in ("/readyz", "/apis/kyverno.io/v1/clusterpolicies"))
+
+
+def test_a_policy_is_deleted_after_a_restart_of_the_api_server(site, ns):
+    """The restarted API server refuses a watch from any resourceVersion that the last leader knew."""
+    replica = start(site)
+    plain, orphaning = generates("plain", ns, V1), generates("orphaning", ns, V1)
+    site.enact(plain, orphaning)
+    site.put(account("a", ns))
+    becomes("both generate", lambda: [data_of(site, name, ns) for name in ("plain-a", "orphaning-a")], [V1] * 2)
+    settle(replica)
+    stop(replica)
+    server.stop(site.work, ["api.pid"])
+    server.start_api(site.work, site.binaries, DISABLED)
+    assert eventually(lambda: is_serving(site), 4 * PATIENCE)
+    site.patch(orphaning, generates("orphaning", ns, V1, orphanDownstreamOnPolicyDelete=True))
+    site.remove(orphaning)
+    site.remove(plain)
+    replica.start()
+    becomes("the plain policy's object goes", lambda: data_of(site, "plain-a", ns), None)
+    becomes("the orphaned one is listed", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/orphaning-a"])
+    check("both last versions were read", "is not known" not in replica.log(), replica.log()[-2000:])
 
 
 def test_a_shared_object_follows_one_trigger(site, ns):
