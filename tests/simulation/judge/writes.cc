@@ -79,16 +79,32 @@ class WriteJudge {
     return false;
   }
 
-  // An older trigger has matched since before the policy existed, and its request is unknown.
+  // Returns whether the trigger has matched since before the policy existed, and the rule has not
+  // started for it: nobody has updated it since, or its request is unknown.
+  bool IsOlder(const Wish& wish) const {
+    const Write& added = *past_.LifeOf(wish.rule->policy_uid).front();
+    if (!past_.IsRequesterKnown(wish))
+      return past_.RequestFor(*wish.rule, wish.trigger)->time < added.time;
+    const auto could_start = [&](const Write* stored) {
+      return stored->version > added.version && stored->version < write_.version &&
+             wish.rule->StartsOn(OperationOf(*stored));
+    };
+    const auto has_served = [&](const Write& earlier) {
+      return earlier.version > added.version && IsByControllers(earlier) &&
+             wish.Holds(earlier.after);
+    };
+    return !wish.rule->generates_existing &&
+           past_.CreationOf(write_.before).version > added.version &&
+           std::ranges::none_of(past_.LifeOf(UidOf(wish.trigger)), could_start) &&
+           std::ranges::none_of(past_.log(), has_served);
+  }
+
   bool IsWantedOnlyForOlderTriggers() const {
     const Value& object = write_.before;
     bool is_wanted = false;
     for (const Wish& wish : past_.WishesAt(past_.Between(write_.time, write_.time).back())) {
       if (wish.Find(object) == nullptr) continue;
-      if (wish.Holds(object) || !IsNamedBy(object, *wish.rule) || past_.IsRequesterKnown(wish) ||
-          past_.RequestFor(*wish.rule, wish.trigger)->time >=
-              past_.LifeOf(wish.rule->policy_uid).front()->time)
-        return false;
+      if (wish.Holds(object) || !IsNamedBy(object, *wish.rule) || !IsOlder(wish)) return false;
       is_wanted = true;
     }
     return is_wanted && !contract_.IsPrecious(object);
