@@ -175,15 +175,25 @@ Fate Contract::FateByTable(const Value& object, const Moment& moment) const {
   const Rule* rule = moment.RuleOf(object);
   const Wish* wish = HoldersWish(object, moment);
   // Something counts as unchanged if the holder has ever wanted the object with it as it is now.
+  bool has_wanted = false;
   bool is_rule_unchanged = false;
   bool is_selection_unchanged = false;
   bool are_answers_unchanged = wish == nullptr || wish->outcome.answers.empty();
   for (const Moment& earlier : past_.Between(0, moment.from)) {
     const Wish* old = HoldersWish(object, earlier);
     if (old == nullptr || old->Find(object) == nullptr) continue;
+    has_wanted = true;
     is_rule_unchanged |= rule != nullptr && old->rule->text == rule->text;
     is_selection_unchanged |= rule != nullptr && SelectionOf(*old->rule) == SelectionOf(*rule);
     are_answers_unchanged |= wish != nullptr && old->outcome.answers == wish->outcome.answers;
+  }
+  // A holder that has never wanted the object got it from a version of the rule that had just been
+  // replaced.
+  if (!has_wanted && rule != nullptr) {
+    const std::uint64_t created = past_.CreationOf(past_.TriggerOf(object)).time;
+    const Rule* old =
+        past_.Between(std::max(created, kFewSeconds) - kFewSeconds, created).front().RuleOf(object);
+    is_selection_unchanged = old != nullptr && SelectionOf(*old) == SelectionOf(*rule);
   }
   const auto trigger = moment.objects.find(KeyOfObject(past_.TriggerOf(object)));
   if (trigger == moment.objects.end() || UidOf(trigger->second) != TriggerUidOf(object))

@@ -145,8 +145,7 @@ class RestJudge {
                });
   }
 
-  // The leader undoes a forced replacement of an object that it knows, except of data or of a
-  // source of clones.
+  // The leader undoes a forced replacement of an object that it knows, except of data.
   bool MayStayForeign(const Wish& wish, const Value& object) const {
     const auto writes = std::views::reverse(past_.WritesOf(KeyOfObject(object)));
     const auto replaced = std::ranges::find_if(
@@ -160,12 +159,7 @@ class RestJudge {
         return then.Holds(deletion.before) && then.Find(deletion.before) != nullptr;
       });
     };
-    const auto is_its_clone = [&](const Write& write) {
-      const std::string_view source =
-          LabelsOf(write.object()).StringAt("generate.kyverno.io/source-uid");
-      return source == UidOf(deletion.before) || source == UidOf(object);
-    };
-    return !wish.Holds(deletion.before) || std::ranges::any_of(past_.log(), is_its_clone) ||
+    return !wish.Holds(deletion.before) ||
            past_.HasTrouble(deletion.time, deletion.time + kFewSeconds) ||
            !std::ranges::all_of(past_.Between(deletion.time, deletion.time + kFewSeconds),
                                 is_wanted);
