@@ -148,6 +148,7 @@ void EditsAreUndoneEveryTime(PromiseCluster& c) {
     }
     c.Remove(key);
     Expect(is_restored());
+    c.StallGeneratedWatches(200);
     c.Delete(key);  // `kubectl replace --force` sends these two requests
     c.Add(kConfigMap.Named("a").With("forced"));
     Expect(is_restored());

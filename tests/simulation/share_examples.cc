@@ -162,6 +162,24 @@ void AnOlderTriggerKeepsOnlyDataAndCustomResources(PromiseCluster& c) {
   Expect(c.Identities(kept) == before && !c.Has(others[0].Key()) && !c.Has(others[1].Key()));
 }
 
+// All triggers of the returning policy try to take the shared object over at once.
+void LosingATakeoverStartsNoRuleForAnOlderTrigger(PromiseCluster& c) {
+  const Manifest shared = kConfigMap.Named("shared");
+  const Policy policy{{shared, kConfigMap}};
+  const Names older = {"x", "y", "z"};
+  c.Apply(policy);
+  c.AddTrigger("a");
+  c.RemovePolicy(policy, /*wait=*/1000);
+  for (const std::string& name : older) Expect(c.Create(Trigger{name}.Json()).ok());
+  c.RunFor(2000);
+  c.Apply(policy);
+  c.Rest();
+  for (const std::string& name : older) {
+    const bool has_won = TriggerUidOf(c.Find(shared.Key())) == c.Uid(Trigger{name}.Key());
+    Expect(c.Has(kConfigMap.Key(name)) == has_won);
+  }
+}
+
 void DataGoesWithItsLastTriggerDuringATakeover(PromiseCluster& c, bool is_watch_silent) {
   SharedData data(c);
   c.AddTrigger("b");
@@ -287,6 +305,7 @@ void RunShareExamples() {
   }
   Try<ABindingGoesAlthoughAnotherKindOfTriggerIsThrottled>(ClusterWide());
   Try<SharingAnObjectStartsNoRuleForAnOlderTrigger>(ClusterWide());
+  Try<LosingATakeoverStartsNoRuleForAnOlderTrigger>(Cel().Seeds(5));
   Try<DataWaitsWhileTheWatchOfItsTriggersFails>(ClusterWide());
   Try<DataPassesOnTwiceWhileItsWatchIsSilent>(ClusterWide());
   Try<DataWaitsForATriggerThatCannotTakeItOver>(ClusterWide());

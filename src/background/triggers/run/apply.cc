@@ -7,10 +7,10 @@
 #include <set>
 #include <string>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "background/triggers/journal/stored_request.h"
-#include "background/triggers/run/clone_sources.h"
 #include "background/triggers/run/downstream_calls.h"
 #include "background/triggers/run/follow.h"
 #include "background/triggers/run/object_advice.h"
@@ -162,10 +162,7 @@ class Applier {
     const std::string uid(MetadataField(live, "uid"));
     const bool lacks_labels = holder.rule.empty() || holder.trigger_uid.empty();
     if (lacks_labels && name.known != nullptr && name.known->uid == uid) return Standing::kHeld;
-    if (holder.rule.empty()) {
-      PC_ASSIGN(const bool replaces_ours, ReplacesOurs(ref, name));
-      return replaces_ours ? Standing::kHeld : Standing::kForeign;
-    }
+    if (holder.rule.empty()) return ReplacesOurs(name) ? Standing::kHeld : Standing::kForeign;
     if (!HasScopeOf(rule_.id, holder.rule)) return Standing::kForeign;
     const ObjectNote note = records_.NoteOf(uid);
     PC_ASSIGN(const Predecessor predecessor,
@@ -181,15 +178,11 @@ class Applier {
   }
 
   // Returns true if a user has put this object in the place of ours, as `kubectl replace --force`
-  // does. Such an object is overwritten, unless it may have data or serves as a source.
-  base::Result<bool> ReplacesOurs(const ObjectRef& ref, const Name& name) const {
+  // does. Such an object is overwritten, unless it may have data.
+  bool ReplacesOurs(const Name& name) const {
     const OwnWrites* own = run_.writer.own;
-    if (name.known == nullptr || IsData(name.known->type) || HasController(name.live) ||
-        (own != nullptr && own->HasDeleted(name.known->uid)))
-      return false;
-    PC_ASSIGN(const bool is_source,
-              IsCloneSource(client_, catalog_, rule_, ref, name.live, name.known->uid));
-    return !is_source;
+    return name.known != nullptr && !IsData(name.known->type) && !HasController(name.live) &&
+           (own == nullptr || !own->HasDeleted(name.known->uid));
   }
 
   // The labels of an object lead to the request of its rule only until the object is taken over. So
@@ -228,15 +221,27 @@ class Applier {
     bool is_started =
         (has(kCreated) && applies) || (has(kUpdated) && applies_to_updates) || has(kAskedByKyverno);
     if (evaluation_.is_exempt_from_admission()) is_evident = is_started = false;
-    is_served_ =
-        is_evident || is_started || task_.is_served || std::ranges::any_of(names_, &Name::is_ours);
-    out_.sync->is_served = is_served_ && (applies || task_.is_served);
-    if (is_served_ && applies && !is_evident) records_.MarkServed(owner_);
+    const auto is_of_trigger = [&](const Name& name) {
+      return name.standing == Standing::kHeld ||
+             (name.is_ours() && GenerateLabel(name.live, "trigger-uid") == owner_.trigger_uid);
+    };
+    applies_ = applies;
+    needs_mark_ = applies && !is_evident;
+    if (is_evident || is_started || task_.is_served || std::ranges::any_of(names_, is_of_trigger))
+      Start();
+    is_served_ = has_started_ || std::ranges::any_of(names_, &Name::is_ours);
     // A rule that has not started for the trigger has nothing to fail at.
     if (!is_served_ && !out_.is_repeated()) {
       out_.error.reset();
       out_.findings.clear();
     }
+  }
+
+  // From now on, the rule creates the trigger's missing objects.
+  void Start() {
+    has_started_ = true;
+    out_.sync->is_served = applies_ || task_.is_served;
+    if (std::exchange(needs_mark_, false)) records_.MarkServed(owner_);
   }
 
   bool SharesWithOwnRule(const Name& name) const {
@@ -326,7 +331,9 @@ class Applier {
         return {};
       case Standing::kHeld:
       case Standing::kReleased:
-        return Follow(run_, evaluation_, {object, name.live, name.known, name.redrawn}, wanted);
+        PC_TRY(Follow(run_, evaluation_, {object, name.live, name.known, name.redrawn}, wanted));
+        Start();
+        return {};
       case Standing::kMissing:
         return Create(object, name, wanted);
       case Standing::kShared:
@@ -359,7 +366,7 @@ class Applier {
         IsTerminating(run_.object) &&
         (std::ranges::count(finalizers, "foregroundDeletion") != 0 ||
          (run_.trigger.resource->name() == "namespaces" && object.ref.ns == run_.trigger.name));
-    if (!is_served_ || is_being_emptied) return {};
+    if (!has_started_ || is_being_emptied) return {};
     // An object that appears before the next attempt has replaced ours.
     if (name.known != nullptr) wanted = {object.ref, name.known->uid, name.known->type};
     PC_TRY(CheckPolicy(run_));
@@ -413,7 +420,12 @@ class Applier {
   std::vector<RenderedObject>& objects_;
   // One entry for each of `objects_`.
   std::vector<Name> names_;
+  bool applies_ = false;
+  bool needs_mark_ = false;
+  // A trigger that is about to take over another trigger's object is served. But its rule starts
+  // only if the takeover succeeds, because a third trigger may be quicker.
   bool is_served_ = false;
+  bool has_started_ = false;
   // True once the objects with random values must wait for the next attempt.
   bool skips_drawn_ = false;
   // An object that an earlier trigger of this name has left.

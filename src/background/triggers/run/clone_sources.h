@@ -9,7 +9,6 @@
 // it has output, without the labels of a GeneratingPolicy, and `target` says where that will be
 // written.
 
-#include <string_view>
 #include <vector>
 
 #include "background/triggers/run/observed_lookups.h"
@@ -25,13 +24,6 @@ doc::Value SourceOf(const Catalog& catalog, const TriggerRule& rule,
 bool IsOwnSource(const Catalog& catalog, const TriggerRule& rule,
                  const std::vector<ObservedLookups::Read>& reads, const ObjectRef& target,
                  const doc::Value& produced);
-
-// Returns whether `live` is a source: the `clone` or `cloneList` of a rule other than `asking` can
-// select it, or a clone was made from it. `former_uid` identifies a deleted object that had the
-// same name, whose clones count too. It blocks on the API server, so call it from a job.
-base::Result<bool> IsCloneSource(ClusterClient& client, const Catalog& catalog,
-                                 const TriggerRule& asking, const ObjectRef& ref,
-                                 const doc::Value& live, std::string_view former_uid);
 
 }  // namespace portcullis::background
 
