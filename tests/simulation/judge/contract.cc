@@ -34,6 +34,10 @@ std::set<std::string> SelectionOf(const Rule& rule) {
   return out;
 }
 
+bool IsOutsideHome(const Value& trigger, const std::string& key) {
+  return HomeOf(trigger).empty() || key.find(Fill("/%1/", {HomeOf(trigger)})) == std::string::npos;
+}
+
 }  // namespace
 
 bool Contract::IsClone(const Value& object) const {
@@ -71,8 +75,7 @@ bool Contract::IsOfPredecessor(const Value& object, const Value& trigger) const 
 }
 
 bool Contract::IsBarred(const Value& trigger, const std::string& key, std::uint64_t time) const {
-  if (key.find(Fill("/%1/", {HomeOf(trigger)})) != std::string::npos && !HomeOf(trigger).empty())
-    return false;
+  if (!IsOutsideHome(trigger, key)) return false;
   for (const Wish& wish : past_.WishesAt(past_.Between(time, time).back())) {
     if (UidOf(wish.trigger) != UidOf(trigger)) continue;
     for (const Wanted& wanted : wish.outcome.objects) {
@@ -80,6 +83,13 @@ bool Contract::IsBarred(const Value& trigger, const std::string& key, std::uint6
     }
   }
   return false;
+}
+
+bool Contract::HasPredecessorsObject(const Value& trigger, std::uint64_t time) const {
+  return std::ranges::any_of(past_.log(), [&](const Write& write) {
+    return write.before.is_null() && !PolicyOf(write.after).empty() &&
+           IsOfPredecessor(past_.At(write.Key(), time), trigger);
+  });
 }
 
 // The controllers adopt a copy or a restored object once a rule wants it. They adopt one of
@@ -124,7 +134,9 @@ std::string_view Contract::WhoKeeps(const Value& object, const Moment& moment, s
       return "a rule that could name it fails";
     if (wish.Find(object) == nullptr || !MayKeep(wish, object)) continue;
     if (is_holder) return "it is wanted";
-    if (!hears_others || (is_access && IsBarred(wish.trigger, KeyOfObject(object), time))) continue;
+    if (!hears_others || (is_access && IsOutsideHome(wish.trigger, KeyOfObject(object)) &&
+                          HasPredecessorsObject(wish.trigger, time)))
+      continue;
     if (!IsOfPredecessor(object, wish.trigger)) return "it is wanted";
     // A creationTimestamp has whole seconds.
     if (time > past_.CreationOf(wish.trigger).time + kOldNamesake + 1000)

@@ -59,6 +59,8 @@ class Contract {
 
  private:
   bool IsClone(const Value& object) const;
+  // Unlike IsBarred, this also counts an object of the trigger's predecessor that no rule wants.
+  bool HasPredecessorsObject(const Value& trigger, std::uint64_t time) const;
   std::string_view WhoKeeps(const Value& object, const Moment& moment, std::uint64_t time,
                             bool hears_others) const;
   // Returns the version of the object's rule that was the last one at `moment`, or null.
