@@ -34,7 +34,7 @@ std::string_view WhyUnsynchronized(const TriggerRule& rule, const Value& object)
   if (!rule.FollowsStoredTriggers()) return {};  // Kyverno does not synchronize it either
   if (NeedsRequest(rule))
     return "it reads the requester or the old object, which Portcullis does not know for what "
-           "Kyverno generated. These objects are not restored or updated until their trigger is";
+           "Kyverno generated. These objects are neither restored nor updated";
   const std::string_view ns = GenerateLabel(object, "trigger-kind") == "Namespace"
                                   ? MetadataField(object, "namespace")
                                   : GenerateLabel(object, "trigger-namespace");
