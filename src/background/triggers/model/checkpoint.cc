@@ -70,7 +70,8 @@ base::Result<Checkpoint> Checkpoint::Parse(std::string_view text) {
         .is_recorded = BoolAt(rule, {"recorded"}),
         .deletes = BoolAt(rule, {"deletes"}),
         .ends_access = BoolAt(rule, {"endsAccess"}),
-        .lists_objects = BoolAt(rule, {"listsObjects"}) || BoolAt(rule, {"deletes"}),
+        .lists_objects = BoolAt(rule, {"listsObjects"}) || BoolAt(rule, {"deletes"}) ||
+                         BoolAt(rule, {"orphans"}),
         .clones_list = BoolAt(rule, {"clonesList"}),
         .is_for_create_alone = BoolAt(rule, {"createAlone"}),
         .is_random = IntegerAt(rule, {"contentDigest"}) != 0,
@@ -102,6 +103,7 @@ std::string Checkpoint::ToJson() const {
     const Value held_targets =
         rule.held_targets.empty() ? Value() : doc::MakeStringList(arena, rule.held_targets);
     // After a rollback, release 0.9 keeps a removed rule's Secrets if it has any `contentDigest`.
+    // It takes `listsObjects` to mean that the rule is removed.
     records.Set(
         id, MapWithoutUnset(arena, {{"apiVersion", rule.api_version},
                                     {"uid", rule.policy_uid},
@@ -113,7 +115,8 @@ std::string Checkpoint::ToJson() const {
                                     {"recorded", IfTrue(rule.is_recorded)},
                                     {"deletes", Value::Bool(rule.deletes)},
                                     {"endsAccess", IfTrue(rule.ends_access)},
-                                    {"listsObjects", IfTrue(rule.lists_objects)},
+                                    {"listsObjects", IfTrue(rule.lists_objects && rule.is_removed)},
+                                    {"orphans", IfTrue(rule.lists_objects && !rule.deletes)},
                                     {"clonesList", Value::Bool(rule.clones_list)},
                                     {"createAlone", IfTrue(rule.is_for_create_alone)},
                                     {"contentDigest", IfNotZero(rule.is_random ? 1 : 0)},

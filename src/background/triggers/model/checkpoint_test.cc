@@ -22,7 +22,7 @@ TEST(StoredCheckpoint, AComparisonThatIsDoneDiffersFromOneThatHasNotBegun) {
 TEST(StoredCheckpoint, EachSettingOfARuleIsStoredOnItsOwn) {
   for (bool RuleRecord::* setting :
        {&RuleRecord::lists_objects, &RuleRecord::clones_list, &RuleRecord::is_for_create_alone,
-        &RuleRecord::is_random, &RuleRecord::is_removed}) {
+        &RuleRecord::is_random, &RuleRecord::is_removed, &RuleRecord::ends_access}) {
     Checkpoint checkpoint;
     checkpoint.rules["r"].*setting = true;
     EXPECT_EQ(*Checkpoint::Parse(checkpoint.ToJson()), checkpoint) << checkpoint.ToJson();
@@ -32,6 +32,14 @@ TEST(StoredCheckpoint, EachSettingOfARuleIsStoredOnItsOwn) {
 TEST(StoredCheckpoint, ARuleOfAnEarlierReleaseListsWhatItDeletes) {
   const auto checkpoint = Checkpoint::Parse(R"({"version":1,"rules":{"r":{"deletes":true}}})");
   EXPECT_TRUE(checkpoint->rules.at("r").lists_objects);
+}
+
+TEST(StoredCheckpoint, TheLastReleaseTakesNoLoadedRuleForRemoved) {
+  Checkpoint checkpoint;
+  checkpoint.rules["r"].lists_objects = true;
+  EXPECT_EQ(checkpoint.ToJson().find("listsObjects"), std::string::npos);
+  checkpoint.rules["r"].is_removed = true;
+  EXPECT_NE(checkpoint.ToJson().find("listsObjects"), std::string::npos);
 }
 
 TEST(StoredCheckpoint, ARuleIsSteadyUntilAnEditOrAnUpgrade) {

@@ -92,6 +92,8 @@ def switch(site, ns, replica, binary, step):
     ]
     check(f"{step}: no other object is created, deleted or changed", not changed, (changed, replica.log()[-3000:]))
     becomes(f"{step}: the edit stays held", lambda: ("named-a" in held(site), backlog(site, "deleting")), (True, []))
+    unclaimed = {name.rpartition("/")[2] for name in backlog(site, "unclaimed")}
+    check(f"{step}: no wanted object is listed as unclaimed", unclaimed <= {"creates-gone"}, unclaimed)
     return replica
 
 
