@@ -25,7 +25,7 @@ attention:
   controller-change: Objects that a generate or mutate-existing rule would create, change or delete. `scan --plan` shows them
   rule-fails: A generate or mutate-existing rule would fail. `scan --plan` shows each error
   rollback-regenerates: After a rollback, Kyverno can overwrite random values or times in generated objects. Every hour, it also deletes and recreates the PersistentVolumeClaims, volumes and Namespaces of a synchronized GeneratingPolicy
-  not-synchronized: Portcullis would not keep these generated objects up to date, although their rule has `synchronize`, or could delete one that several triggers share
+  not-synchronized: Portcullis would not keep these generated objects up to date, although their rule has `synchronize`
   setting: The planned values cannot fully reproduce a setting of Kyverno, or Portcullis applies a setting in Kyverno's ConfigMap that Kyverno ignores
   cloud-identity: The planned values cannot fully reproduce Kyverno's cloud identity or registry login
   exception-starts: Exceptions that Kyverno ignores, and that Portcullis will apply

@@ -19,6 +19,6 @@ spec:
             deny:
               conditions:
                 any:
-                  - key: "{{ contains(split(domains.data.hosts, ','), element.host || '') }}"
-                    operator: Equals
-                    value: false
+                  - key: "{{ element.host || '' }}"
+                    operator: AnyNotIn
+                    value: "{{ split(domains.data.hosts, ',') }}"
