@@ -114,6 +114,7 @@ class RestJudge {
     if (past_.CreationOf(object).time <= past_.evidence().first_start &&
         contract_.AdoptionOf(object, now_) != Adoption::kYes)
       return "it is held";
+    if (HasStayedForManifest(object)) return "it stays because of a manifest";
     if (wish.Holds(object)) return "";
     if (!contract_.MayKeep(wish, object)) return "a namespaced policy cannot take it";
     if (contract_.IsOfPredecessor(object, wish.trigger))
@@ -125,6 +126,18 @@ class RestJudge {
     };
     return std::ranges::any_of(past_.WishesAt(past_.last()), keeps) ? "it follows another trigger"
                                                                     : "";
+  }
+
+  // Returns whether the object has had a user's manifest at some moment when no rule wanted it.
+  bool HasStayedForManifest(const Value& object) const {
+    const Write& last = *past_.LifeOf(UidOf(object)).back();
+    const auto is_unwanted = [&](const Moment& moment) {
+      return std::ranges::none_of(past_.WishesAt(moment),
+                                  [&](const Wish& wish) { return wish.Find(object) != nullptr; });
+    };
+    return contract_.SortOf(object) != Sort::kAccess &&
+           HasAnnotation(object, "kubectl.kubernetes.io/last-applied-configuration") &&
+           std::ranges::any_of(past_.Between(last.time, now_), is_unwanted);
   }
 
   // Returns whether any object of the trigger's predecessor stays, even one that no rule wants.
