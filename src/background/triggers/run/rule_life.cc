@@ -68,7 +68,13 @@ base::Result<void> ReadLastSettings(ClusterClient& client, const ObjectRef& ref,
     const auto events = client.History(ref, std::to_string(from), arena);
     if (!events.ok() && events.error().code != base::ErrorCode::kNotFound) return events.error();
     (events.ok() ? too_new : too_old) = from;
-    if (!events.ok() || events->empty() || !LeadsTo(events->back(), policy)) continue;
+    if (!events.ok()) continue;
+    // A deletion must come after the version at which a leader has read the policy.
+    const bool is_due = !events->empty() || (policy.is_null() && from == record.version);
+    if (!is_due) continue;
+    if (events->empty() || !LeadsTo(events->back(), policy))
+      return base::Error(base::ErrorCode::kNotFound,
+                         "the last change of the policy has not arrived");
     bool is_known = FollowsDirectly(MapAt(events->front(), "object"), record);
     for (const Value& event : *events) is_known |= ReadSettings(MapAt(event, "object"), id, record);
     if (is_known) return {};
