@@ -111,7 +111,7 @@ AREAS = [
             Directory(
                 11,
                 "world",
-                "Builds a snapshot from documents, and answers lookups from those documents when there is no cluster.",
+                "Builds a snapshot from documents, and answers lookups from those documents when there is no cluster. `hints` explains load errors and evaluation errors.",
             ),
             Directory(
                 11,
@@ -217,7 +217,9 @@ AREAS = [
                 "Is [the run](../docs/architecture.md#portcullis-apply) of `apply`, `validate` and `scan`, whose parts the other commands use too.",
             ),
             Directory(
-                17, "cli", "Declares each command with its flags and help, parses the arguments and runs the command."
+                17,
+                "cli",
+                "Declares each command with its flags and help, parses the arguments and runs the command. The commands are in `commands`, and [`diff`](../docs/architecture.md#portcullis-diff) has its own directory.",
             ),
             Directory(18, "exe", "Has `main`."),
         ],

@@ -322,9 +322,6 @@ src/cli/commands/convert_*:
   slow: [cli/convert_test, extra/convert_replace_test]
 src/cli/commands/create_*:
   tests: [cli/authoring_test, cli/chart_values_test, cli/exception_deletions_test, cli/exception_scope_test, cli/misleading_policies_test, cli/remedies_test]
-src/cli/commands/diff_*:
-  tests: [cli/diff_search_test, cli/diff_test]
-  slow: [extra/diff_*]
 src/cli/commands/migrat*:
   tests: [cli/migrate_check_test]
   e2e: [migration_plan]
@@ -338,6 +335,9 @@ src/cli/commands/test_*:
 src/cli/commands/webhook*:
   tests: [cli/webhook*]
   e2e: [local_webhook, lockouts]
+src/cli/diff:
+  tests: [cli/diff_search_test, cli/diff_test]
+  slow: [extra/diff_*]
 src/exe:
   tests: [cli/crash_test, cli/version_test]
   slow: [cli/serve_test, extra/package_test]

@@ -10,7 +10,7 @@
 #include "lookup/look_up_access.h"
 #include "match/request.h"
 #include "policy/common/family.h"
-#include "world/policy_notes.h"
+#include "world/hints/policy_notes.h"
 
 namespace portcullis::lookup {
 namespace {

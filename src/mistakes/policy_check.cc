@@ -24,7 +24,7 @@
 #include "mistakes/unseen_scaling.h"
 #include "policy/common/field_errors.h"
 #include "policy/native/validating/type_check.h"
-#include "world/yaml_hints.h"
+#include "world/hints/yaml_hints.h"
 
 namespace portcullis::mistakes {
 namespace {

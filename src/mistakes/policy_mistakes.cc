@@ -38,7 +38,7 @@
 #include "schema/kubernetes_version.h"
 #include "schema/names.h"
 #include "variables/template.h"
-#include "world/policy_notes.h"
+#include "world/hints/policy_notes.h"
 #include "world/policy_reads.h"
 #include "world/policy_sources.h"
 #include "yaml/yaml.h"

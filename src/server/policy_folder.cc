@@ -24,7 +24,7 @@
 #include "server/published_schemas.h"
 #include "server/stand_in.h"
 #include "world/builder.h"
-#include "world/policy_notes.h"
+#include "world/hints/policy_notes.h"
 
 namespace portcullis::server {
 namespace {

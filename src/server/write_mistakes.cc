@@ -26,7 +26,7 @@
 #include "server/settings.h"
 #include "webhooks/post.h"
 #include "webhooks/write_checks.h"
-#include "world/policy_notes.h"
+#include "world/hints/policy_notes.h"
 
 namespace portcullis::server {
 namespace {

@@ -1,1 +1,1 @@
-pc_library(world DEPS pc_engine pc_analysis pc_jmespath pc_input pc_yaml)
+pc_library(world SUBDIRS hints DEPS pc_engine pc_analysis pc_jmespath pc_input pc_yaml)

@@ -10,11 +10,11 @@
 #include "input/source_names.h"
 #include "world/content_hash.h"
 #include "world/environments_of_files.h"
+#include "world/hints/load_hints.h"
+#include "world/hints/policy_notes.h"
 #include "world/kyverno_context.h"
-#include "world/load_hints.h"
 #include "world/lookups.h"
 #include "world/places.h"
-#include "world/policy_notes.h"
 #include "world/scopes.h"
 
 namespace portcullis::world {

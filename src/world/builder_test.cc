@@ -8,7 +8,7 @@
 
 #include "engine/manifest.h"
 #include "world/builder.h"
-#include "world/policy_notes.h"
+#include "world/hints/policy_notes.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::world {

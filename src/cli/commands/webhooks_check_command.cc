@@ -14,7 +14,7 @@
 #include "pipeline/inputs/inputs.h"
 #include "webhooks/hook.h"
 #include "webhooks/risks.h"
-#include "world/policy_notes.h"
+#include "world/hints/policy_notes.h"
 
 namespace portcullis::cli {
 namespace {

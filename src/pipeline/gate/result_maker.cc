@@ -7,7 +7,7 @@
 #include "guide/members.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/common/report.h"
-#include "world/error_hints.h"
+#include "world/hints/error_hints.h"
 
 namespace portcullis::pipeline {
 

@@ -18,8 +18,8 @@
 #include "registry/service.h"
 #include "report/findings.h"
 #include "schema/version_table.h"
+#include "world/hints/policy_notes.h"
 #include "world/lookups.h"
-#include "world/policy_notes.h"
 
 namespace portcullis::pipeline {
 namespace {

@@ -5,7 +5,7 @@
 #include "doc/edit.h"
 #include "json/json.h"
 #include "report/findings.h"
-#include "world/policy_notes.h"
+#include "world/hints/policy_notes.h"
 
 namespace portcullis::pipeline {
 

@@ -11,7 +11,7 @@
 #include "pipeline/session/stored_needs.h"
 #include "policy/kyverno/common/report.h"
 #include "report/created_kind.h"
-#include "world/policy_notes.h"
+#include "world/hints/policy_notes.h"
 
 namespace portcullis::pipeline {
 

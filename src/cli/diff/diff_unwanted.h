@@ -1,11 +1,11 @@
-#ifndef PORTCULLIS_CLI_COMMANDS_DIFF_UNWANTED_H_
-#define PORTCULLIS_CLI_COMMANDS_DIFF_UNWANTED_H_
+#ifndef PORTCULLIS_CLI_DIFF_DIFF_UNWANTED_H_
+#define PORTCULLIS_CLI_DIFF_DIFF_UNWANTED_H_
 
 // Says what the controllers would do with the objects that only the old policies of `diff`
 // generate. It asks the controllers' own table of deletions. With --cluster, the calls block.
 
-#include "cli/commands/diff_report.h"
-#include "cli/commands/diff_side.h"
+#include "cli/diff/diff_report.h"
+#include "cli/diff/diff_side.h"
 #include "engine/evaluate.h"
 
 namespace portcullis::cli {
@@ -20,4 +20,4 @@ void PreviewDeletions(DiffSide& before, DiffSide& after, DiffReport& diff);
 
 }  // namespace portcullis::cli
 
-#endif  // PORTCULLIS_CLI_COMMANDS_DIFF_UNWANTED_H_
+#endif  // PORTCULLIS_CLI_DIFF_DIFF_UNWANTED_H_

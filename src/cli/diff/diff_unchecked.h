@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_COMMANDS_DIFF_UNCHECKED_H_
-#define PORTCULLIS_CLI_COMMANDS_DIFF_UNCHECKED_H_
+#ifndef PORTCULLIS_CLI_DIFF_DIFF_UNCHECKED_H_
+#define PORTCULLIS_CLI_DIFF_DIFF_UNCHECKED_H_
 
 // Tracks the inputs that the old or the new side of `diff --since` could not check or build, and
 // works out how they affect the exit status (docs/reference/checking-files/diff.md). Not
@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "baseline/excuses.h"
-#include "cli/commands/diff_inputs.h"
+#include "cli/diff/diff_inputs.h"
 #include "pipeline/gate/gate.h"
 #include "pipeline/gate/result_sink.h"
 #include "pipeline/session/session.h"
@@ -90,4 +90,4 @@ UncheckedChanges CompareUnchecked(const std::vector<UncheckedPart>& before,
 
 }  // namespace portcullis::cli
 
-#endif  // PORTCULLIS_CLI_COMMANDS_DIFF_UNCHECKED_H_
+#endif  // PORTCULLIS_CLI_DIFF_DIFF_UNCHECKED_H_

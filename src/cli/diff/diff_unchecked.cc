@@ -2,7 +2,7 @@
 // as a remote chart. A change to such an input cannot be compared, so it gets a warning, and exit
 // status 3 if `failOn` or `strict` in portcullis.yaml asks for that.
 
-#include "cli/commands/diff_unchecked.h"
+#include "cli/diff/diff_unchecked.h"
 
 #include <algorithm>
 #include <cstddef>

@@ -1,4 +1,4 @@
-#include "cli/commands/diff_unwanted.h"
+#include "cli/diff/diff_unwanted.h"
 
 #include <algorithm>
 #include <map>

@@ -1,7 +1,7 @@
 // Works out which options and files the old and the new side of `portcullis diff` use. For --since
 // and for REVISION:PATH arguments, it checks out the Git revision and points the paths into it.
 
-#include "cli/commands/diff_inputs.h"
+#include "cli/diff/diff_inputs.h"
 
 #include <algorithm>
 #include <cstdio>

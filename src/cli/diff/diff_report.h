@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_COMMANDS_DIFF_REPORT_H_
-#define PORTCULLIS_CLI_COMMANDS_DIFF_REPORT_H_
+#ifndef PORTCULLIS_CLI_DIFF_DIFF_REPORT_H_
+#define PORTCULLIS_CLI_DIFF_DIFF_REPORT_H_
 
 // Holds the differences that `diff` found among manifests or in a cluster, and formats them as text
 // or data (docs/diff.md). The types are plain values, for use by one thread.
@@ -119,4 +119,4 @@ doc::MapBuilder DiffDocument(const DiffReport& diff, base::Arena& arena);
 
 }  // namespace portcullis::cli
 
-#endif  // PORTCULLIS_CLI_COMMANDS_DIFF_REPORT_H_
+#endif  // PORTCULLIS_CLI_DIFF_DIFF_REPORT_H_

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "cli/commands/diff_side.h"
+#include "cli/diff/diff_side.h"
 #include "kube/reflector.h"
 #include "pipeline/cluster/live_cluster.h"
 #include "pipeline/cluster/next_pods.h"

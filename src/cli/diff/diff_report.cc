@@ -2,7 +2,7 @@
 // admission decision differs between the old and the new policies. An "objection" is a violation or
 // an evaluation error, and an "effect" is a mutation, a generated object or a deletion.
 
-#include "cli/commands/diff_report.h"
+#include "cli/diff/diff_report.h"
 
 #include <algorithm>
 #include <cstdint>

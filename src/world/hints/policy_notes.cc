@@ -1,4 +1,4 @@
-#include "world/policy_notes.h"
+#include "world/hints/policy_notes.h"
 
 #include <algorithm>
 #include <iterator>

@@ -1,4 +1,4 @@
-#include "world/error_hints.h"
+#include "world/hints/error_hints.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -17,7 +17,7 @@
 #include "policy/kyverno/classic/policy_checks.h"
 #include "variables/stored_template.h"
 #include "variables/template.h"
-#include "world/yaml_hints.h"
+#include "world/hints/yaml_hints.h"
 
 namespace portcullis::world {
 namespace {

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_COMMANDS_DIFF_REUSE_H_
-#define PORTCULLIS_CLI_COMMANDS_DIFF_REUSE_H_
+#ifndef PORTCULLIS_CLI_DIFF_DIFF_REUSE_H_
+#define PORTCULLIS_CLI_DIFF_DIFF_REUSE_H_
 
 // Decides for which inputs `diff --since` can reuse the old side's results
 // (docs/internals/shortcuts.md). The input must have the same bytes on both sides. The settings,
@@ -8,7 +8,7 @@
 #include <map>
 #include <string>
 
-#include "cli/commands/diff_side.h"
+#include "cli/diff/diff_side.h"
 
 namespace portcullis::cli {
 
@@ -18,4 +18,4 @@ std::map<std::string, std::string> InputsWithSameResults(DiffSide& before, DiffS
 
 }  // namespace portcullis::cli
 
-#endif  // PORTCULLIS_CLI_COMMANDS_DIFF_REUSE_H_
+#endif  // PORTCULLIS_CLI_DIFF_DIFF_REUSE_H_

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_WORLD_LOAD_HINTS_H_
-#define PORTCULLIS_WORLD_LOAD_HINTS_H_
+#ifndef PORTCULLIS_WORLD_HINTS_LOAD_HINTS_H_
+#define PORTCULLIS_WORLD_HINTS_LOAD_HINTS_H_
 
 // Gives hints for errors that occur while policies are loaded. The functions have no side effects.
 
@@ -25,4 +25,4 @@ void AddHintForMissingQuotes(const input::Document& document, base::Error& error
 
 }  // namespace portcullis::world
 
-#endif  // PORTCULLIS_WORLD_LOAD_HINTS_H_
+#endif  // PORTCULLIS_WORLD_HINTS_LOAD_HINTS_H_

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_COMMANDS_DIFF_SIDE_H_
-#define PORTCULLIS_CLI_COMMANDS_DIFF_SIDE_H_
+#ifndef PORTCULLIS_CLI_DIFF_DIFF_SIDE_H_
+#define PORTCULLIS_CLI_DIFF_DIFF_SIDE_H_
 
 // `diff` has an old and a new side. A DiffSide loads the policies of one side in one environment,
 // as `apply` does, and records their decisions. Not thread-safe.
@@ -15,9 +15,9 @@
 #include <vector>
 
 #include "cli/commands/commands.h"
-#include "cli/commands/diff_inputs.h"
-#include "cli/commands/diff_report.h"
-#include "cli/commands/diff_unchecked.h"
+#include "cli/diff/diff_inputs.h"
+#include "cli/diff/diff_report.h"
+#include "cli/diff/diff_unchecked.h"
 #include "pipeline/session/session.h"
 
 namespace portcullis::cli {
@@ -113,4 +113,4 @@ RunOutcome SearchDifferences(const Args& args, std::deque<DiffSide>& before,
 
 }  // namespace portcullis::cli
 
-#endif  // PORTCULLIS_CLI_COMMANDS_DIFF_SIDE_H_
+#endif  // PORTCULLIS_CLI_DIFF_DIFF_SIDE_H_

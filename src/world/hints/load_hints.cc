@@ -1,4 +1,4 @@
-#include "world/load_hints.h"
+#include "world/hints/load_hints.h"
 
 #include <string_view>
 #include <vector>
@@ -9,7 +9,7 @@
 #include "guide/variable_help.h"
 #include "policy/common/kinds.h"
 #include "variables/scan.h"
-#include "world/yaml_hints.h"
+#include "world/hints/yaml_hints.h"
 
 namespace portcullis::world {
 namespace {

@@ -15,7 +15,7 @@
 #include "base/count_text.h"
 #include "base/join.h"
 #include "cli/commands/commands.h"
-#include "cli/commands/diff_side.h"
+#include "cli/diff/diff_side.h"
 #include "doc/accessors.h"
 #include "mistakes/background_rules.h"
 #include "report/findings.h"

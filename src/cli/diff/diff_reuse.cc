@@ -1,4 +1,4 @@
-#include "cli/commands/diff_reuse.h"
+#include "cli/diff/diff_reuse.h"
 
 #include <algorithm>
 #include <optional>

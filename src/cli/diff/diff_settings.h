@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_COMMANDS_DIFF_SETTINGS_H_
-#define PORTCULLIS_CLI_COMMANDS_DIFF_SETTINGS_H_
+#ifndef PORTCULLIS_CLI_DIFF_DIFF_SETTINGS_H_
+#define PORTCULLIS_CLI_DIFF_DIFF_SETTINGS_H_
 
 // Compares the keys of portcullis.yaml that `diff --since` does not take from the revision, such as
 // `only`, `baseline` and `strict`. They change no decision, but may change whether `apply` fails.
@@ -33,4 +33,4 @@ bool NeedsSchemas(const Args& side);
 
 }  // namespace portcullis::cli
 
-#endif  // PORTCULLIS_CLI_COMMANDS_DIFF_SETTINGS_H_
+#endif  // PORTCULLIS_CLI_DIFF_DIFF_SETTINGS_H_

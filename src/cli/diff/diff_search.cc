@@ -13,7 +13,7 @@
 #include "base/shorten.h"
 #include "cli/args/settings.h"
 #include "cli/commands/commands.h"
-#include "cli/commands/diff_side.h"
+#include "cli/diff/diff_side.h"
 #include "json/json.h"
 #include "report/findings.h"
 #include "search/search.h"

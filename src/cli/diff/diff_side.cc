@@ -2,15 +2,15 @@
 // evaluates the manifests with one side's policies and records the admission decisions. It then
 // pairs the objects of both sides to find the decisions that changed.
 
-#include "cli/commands/diff_side.h"
+#include "cli/diff/diff_side.h"
 
 #include <algorithm>
 #include <iterator>
 #include <string_view>
 #include <tuple>
 
-#include "cli/commands/diff_reuse.h"
-#include "cli/commands/diff_unwanted.h"
+#include "cli/diff/diff_reuse.h"
+#include "cli/diff/diff_unwanted.h"
 #include "input/source_names.h"
 #include "pipeline/gate/finding_filter.h"
 #include "pipeline/session/validation_results.h"

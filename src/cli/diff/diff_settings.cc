@@ -1,4 +1,4 @@
-#include "cli/commands/diff_settings.h"
+#include "cli/diff/diff_settings.h"
 
 #include <algorithm>
 #include <cstddef>

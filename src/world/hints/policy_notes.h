@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_WORLD_POLICY_NOTES_H_
-#define PORTCULLIS_WORLD_POLICY_NOTES_H_
+#ifndef PORTCULLIS_WORLD_HINTS_POLICY_NOTES_H_
+#define PORTCULLIS_WORLD_HINTS_POLICY_NOTES_H_
 
 // What the author of a policy should know before any request is evaluated: members that are
 // missing, policies that decide nothing, rules about resources that do not exist, documents that
@@ -70,4 +70,4 @@ class RuleChecker {
 
 }  // namespace portcullis::world
 
-#endif  // PORTCULLIS_WORLD_POLICY_NOTES_H_
+#endif  // PORTCULLIS_WORLD_HINTS_POLICY_NOTES_H_

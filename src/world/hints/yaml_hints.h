@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_WORLD_YAML_HINTS_H_
-#define PORTCULLIS_WORLD_YAML_HINTS_H_
+#ifndef PORTCULLIS_WORLD_HINTS_YAML_HINTS_H_
+#define PORTCULLIS_WORLD_HINTS_YAML_HINTS_H_
 
 // Keeps a hint from breaking the YAML around an expression. A hint shows its edit in backticks, in
 // the language of the expression, and the author pastes it into a YAML value that has quotes of its
@@ -18,4 +18,4 @@ void FitHintToYaml(const input::Document& document, const doc::Path& path, std::
 
 }  // namespace portcullis::world
 
-#endif  // PORTCULLIS_WORLD_YAML_HINTS_H_
+#endif  // PORTCULLIS_WORLD_HINTS_YAML_HINTS_H_

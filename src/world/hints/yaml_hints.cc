@@ -1,4 +1,4 @@
-#include "world/yaml_hints.h"
+#include "world/hints/yaml_hints.h"
 
 #include <algorithm>
 #include <cstddef>

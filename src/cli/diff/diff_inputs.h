@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_COMMANDS_DIFF_INPUTS_H_
-#define PORTCULLIS_CLI_COMMANDS_DIFF_INPUTS_H_
+#ifndef PORTCULLIS_CLI_DIFF_DIFF_INPUTS_H_
+#define PORTCULLIS_CLI_DIFF_DIFF_INPUTS_H_
 
 // Works out the options of the two sides of `diff`, and checks out the Git revisions that they read
 // (docs/diff.md). Not thread-safe.
@@ -11,7 +11,7 @@
 
 #include "base/error.h"
 #include "cli/args/args.h"
-#include "cli/commands/diff_settings.h"
+#include "cli/diff/diff_settings.h"
 #include "project/git/checkout.h"
 #include "project/git/revisions.h"
 
@@ -62,4 +62,4 @@ class DiffInputs {
 
 }  // namespace portcullis::cli
 
-#endif  // PORTCULLIS_CLI_COMMANDS_DIFF_INPUTS_H_
+#endif  // PORTCULLIS_CLI_DIFF_DIFF_INPUTS_H_

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_WORLD_ERROR_HINTS_H_
-#define PORTCULLIS_WORLD_ERROR_HINTS_H_
+#ifndef PORTCULLIS_WORLD_HINTS_ERROR_HINTS_H_
+#define PORTCULLIS_WORLD_HINTS_ERROR_HINTS_H_
 
 // Gives hints for errors that occur while policies are evaluated. It has no side effects.
 
@@ -18,4 +18,4 @@ std::string HintForError(const policy::ResultRow& row, const schema::Kind* kind,
 
 }  // namespace portcullis::world
 
-#endif  // PORTCULLIS_WORLD_ERROR_HINTS_H_
+#endif  // PORTCULLIS_WORLD_HINTS_ERROR_HINTS_H_
