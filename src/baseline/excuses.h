@@ -67,13 +67,9 @@ class Excuses : private Coverage {
   Excuses(const Excuses&) = delete;
   Excuses& operator=(const Excuses&) = delete;
 
-  // See project::SearchOptions::reads_as_version_2. An update reads everything.
-  bool needs_earlier_reading() const {
-    return !options_.update_baseline && old_->needs_earlier_reading();
-  }
-  // See OldFormats::Tolerates. An update records such a hole like any other.
-  bool Tolerates(const project::UncheckedInput& hole) {
-    return !options_.update_baseline && old_->Tolerates(hole);
+  // See OldFormats::relies_on_version_2. An update records only what any other run finds.
+  bool relies_on_version_2() const {
+    return !options_.update_baseline && old_->relies_on_version_2();
   }
 
   // The run adds its Secrets before the first resource.

@@ -430,7 +430,7 @@ std::string RepositoryReader::RepairerOf(const input::Document& document,
   // `${variable}` is looked for. It is enough that the release that sets the variable is reported
   // as unchecked.
   const doc::Value* value = doc::Lookup(document.root, field.path);
-  const bool fails = options_.validates || (options_.fails_invalid && !options_.reads_as_version_2);
+  const bool fails = options_.validates || options_.fails_invalid;
   if (!fails && value != nullptr && value->is_string() &&
       value->as_string().find("${") != std::string_view::npos)
     return {};

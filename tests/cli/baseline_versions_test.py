@@ -1,5 +1,6 @@
 """What entries hold, and how the baselines of earlier releases live on. Needs helm and kubectl."""
 
+import json
 import shutil
 
 from scenario import ROOT, Scenario, classic, native, obj, pod, validating
@@ -94,8 +95,11 @@ class FailedReleases(Stored):
     RELEASE = "releases-51595222"
     COMMAND = "apply --pss baseline -r repo" + BASELINE
 
-    def test_it_stays_green_and_asks_for_one_update(self):
-        self.cli(self.COMMAND, 0, "did not notice", "Workflow/backup", "--update-baseline", absent="no longer occur")
+    def test_it_fails_only_for_what_that_release_did_not_notice(self):
+        # One entry accepts all releases that share a build, such as umbrella-dev and umbrella-test.
+        told = "fails on 1 input that was not checked: releases", "Workflow/backup", "--update-baseline"
+        self.cli(self.COMMAND, 3, *told, absent="checked: remote-charts")
+        self.cli(self.COMMAND, 3, absent="no longer occur")
         self.cli(self.COMMAND + " --update-baseline", 0)
         self.assertNotIn("version: 3", self.read("baseline.yaml"))
         self.cli(self.COMMAND, 0, absent="--update-baseline")
@@ -103,6 +107,13 @@ class FailedReleases(Stored):
         self.cli(self.COMMAND, 3, "Workflow/backup")
         self.edit("repo/releases.yaml", "hostPID: false", "hostPID: true")
         self.cli(self.COMMAND, 2, "it has changed since the baseline accepted it")
+
+    def test_a_shared_entry_accepts_no_other_build(self):
+        (self.root / "repo/workflow.yaml").unlink()
+        self.cli(self.COMMAND, 0, absent="no longer occur")
+        source = "path: umbrella\n    helm: {releaseName: web, valuesObject: {hostPID: %s, size: 1}}"
+        self.edit("repo/releases.yaml", source % "false", source % "true")
+        self.cli(self.COMMAND, 3, "Application/umbrella-dev")
 
     def test_what_that_release_noticed_still_fails(self):
         self.edit("repo/monitor.yaml", "name: main", "name: second")
@@ -140,9 +151,28 @@ class Recorded(Stored):
             for entry in known["findings"] + known["unchecked"] + known["warnings"]
         }
 
-    def test_version_2_stays_green_until_and_after_each_update(self):
-        self.cli(APPLY, 0, "an earlier release wrote entries", "not evaluated until the baseline is updated")
-        self.cli(VALIDATE, 0, absent="no longer")
+    def findings(self, command):
+        """Returns the policy and the object's name for each failure that the run reports."""
+        results = json.loads(self.cli(command + " -o json", 1))["results"]
+        return {(row["policy"], row["resource"]["name"]) for row in results if row["result"] == "fail"}
+
+    def test_each_finding_of_version_2_is_still_accepted(self):
+        recorded = {entry["resource"] for entry in yaml.safe_load(self.read("baseline.yaml"))["findings"]}
+        self.assertIn("Pod/default/chart", recorded)
+        self.cli(APPLY + " --show-ignored", 1, *recorded, absent="baseline finding")
+        failing = {name for _, name in self.findings(APPLY)}
+        self.assertFalse(failing & {resource.rpartition("/")[2] for resource in recorded})
+
+    def test_version_2_hides_no_input(self):
+        # That release refused a repeated key and a file outside a kustomization, and expanded no ApplicationSet.
+        unrecorded = {"twice", "shared", "web-prod"}
+        without_baseline = self.findings(APPLY.replace(" --baseline baseline.yaml", ""))
+        self.assertEqual({name for _, name in self.findings(APPLY)}, unrecorded)
+        self.assertEqual(self.findings(APPLY), {one for one in without_baseline if one[1] in unrecorded})
+
+    def test_each_command_updates_its_own_entries_of_version_2(self):
+        self.cli(APPLY, 1, "an earlier release wrote entries")
+        self.cli(VALIDATE, 0, absent="baseline finding")
         self.cli(APPLY + " --update-baseline", 0)
         self.assertEqual({one for one in self.versions() if one[0]}, {("apply", 4), ("validate", 2)})
         self.assertIn("Pod/shop/web-prod", self.read("baseline.yaml"))
@@ -154,7 +184,7 @@ class Recorded(Stored):
 
     def test_version_2_reports_a_vanished_digest(self):
         self.edit("repo/plain/objects.yaml", "team: shop", "app: shop")
-        self.cli(APPLY, 1, "Pod/default/web")
+        self.assertIn(("labels", "web"), self.findings(APPLY))
 
     def test_routine_edits_stay_green(self):
         self.cli(APPLY + " --update-baseline", 0)

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "base/count_text.h"
-#include "base/join.h"
 #include "base/output_file.h"
 
 namespace portcullis::baseline {
@@ -57,10 +56,7 @@ class OldFormats::Search {
       if (reason != nullptr) return reason;
     }
     // An entry that names no release accepts the object in all of them.
-    if (!without_release_) {
-      const std::string* reason = TakeInVersion3({});
-      without_release_ = reason != nullptr ? reason : TakeInVersion2();
-    }
+    if (!without_release_) without_release_ = TakeWithoutRelease();
     return *without_release_;
   }
 
@@ -78,10 +74,26 @@ class OldFormats::Search {
     if (!identities_at_) return identities_;
     for (const Hiding hiding : {Hiding::kAll, Hiding::kValues, Hiding::kNothing}) {
       OldIdentities some = identities_at_(hiding);
+      identities_.shares_entry = some.shares_entry;
       std::ranges::move(some.version_3, std::back_inserter(identities_.version_3));
       if (hiding == Hiding::kNothing) identities_.version_2 = std::move(some.version_2);
     }
     return identities_;
+  }
+
+  // Old baselines have one entry for a failed or incomplete build, however many releases share it.
+  // The first of those releases uses that entry up, and its acceptance holds for the others.
+  const std::string* TakeWithoutRelease() {
+    static const std::string kNoReason;
+    Identity input = Identities().version_3.back();
+    input.digest.clear();
+    if (Identities().shares_entry)
+      return formats_.accepted_inputs_.contains(input) ? &kNoReason : nullptr;
+    const std::string* reason = TakeInVersion3({});
+    if (reason == nullptr) reason = TakeInVersion2();
+    if (reason != nullptr && input.section == Section::kUnchecked)
+      formats_.accepted_inputs_.insert(std::move(input));
+    return reason;
   }
 
   // Uses up a matching entry of format 3. An entry for the object's current source is preferred to
@@ -125,16 +137,14 @@ OldFormats::OldFormats(const File& file, const Scope& scope, Coverage& coverage)
     : findings_(EntriesBeforeVersion3(file, /*findings=*/true), scope.environment, coverage),
       version_2_(EntriesBeforeVersion3(file, /*findings=*/false), scope, coverage),
       version_3_(ComparisonOfVersion(3, file, scope, coverage)),
-      // An empty baseline does not change how the inputs are read.
-      oldest_version_(file.entries.empty() ? std::max<std::int64_t>(file.version, 3)
-                                           : file.version) {
+      relies_on_version_2_(file.version < 3 && !file.entries.empty()) {
   for (const Entry& entry : file.entries) {
     has_entries_ = has_entries_ || entry.version < kVersion;
-    if (entry.version < oldest_version_ && entry.id.section == Section::kUnchecked &&
+    if (entry.version < 3 && entry.id.section == Section::kUnchecked &&
         (entry.scope.environment.empty() || entry.scope.environment == scope.environment) &&
         (entry.scope.command.empty() || entry.scope.command == scope.command) &&
         coverage.Covers(entry.id))
-      oldest_version_ = entry.version;
+      relies_on_version_2_ = true;
   }
 }
 
@@ -149,12 +159,6 @@ Match OldFormats::Observe(Comparison& current, const Observation& observed,
   const Match match =
       current.Observe(observed, [&search](const Identity& id) { return search.Take(id); });
   return match == Match::kNew && search.HasChanged() ? Match::kChanged : match;
-}
-
-bool OldFormats::Tolerates(const project::UncheckedInput& unchecked) {
-  if (oldest_version_ > 3 || !unchecked.reason.old.is_unnoticed) return false;
-  tolerated_.push_back(unchecked.object);
-  return true;
 }
 
 std::vector<Identity> OldFormats::Outdated() const {
@@ -189,15 +193,10 @@ void OldFormats::AddNotes(const std::string& path, base::ErrorList& notes) const
     loose(some + "their finding in any file", "on all inputs ");
   }
   if (leniency.without_digest != 0) loose(some + "any validation error of their field");
-  if (notes.size() == before && (needs_earlier_reading() || leniency.accepted != 0))
+  if (notes.size() == before && (relies_on_version_2_ || leniency.accepted != 0))
     loose("an earlier release wrote entries of this baseline, and they can hide new violations");
   if (has_loose_match_)
     loose("some baseline entries accept more than an updated entry would, or depend on a Secret");
-  if (!tolerated_.empty()) {
-    constexpr std::size_t kMostNames = 3;
-    loose("this baseline accepts any change to unchecked inputs that its release did not notice: " +
-          base::JoinSome(tolerated_, kMostNames));
-  }
 }
 
 }  // namespace portcullis::baseline

@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,7 @@ namespace portcullis::baseline {
 struct OldIdentities {
   std::vector<Identity> version_3 = {};
   std::vector<Identity> version_2 = {};
+  bool shares_entry = false;  // See project::OldRecord.
 };
 // Returns a problem's old identities for one level of Secret masking. Earlier Portcullis versions
 // masked less before hashing, so each level is tried.
@@ -50,13 +52,9 @@ class OldFormats {
   Match Observe(Comparison& current, const Observation& observed,
                 const OldIdentitiesAt& identities);
 
-  // Older Portcullis versions overlooked some unchecked inputs, and wrote no entries for them.
-  // Returns true if that is why the baseline lacks this input. The run then gives a note instead of
-  // failing.
-  bool Tolerates(const project::UncheckedInput& unchecked);
-  // Returns true if the run must read the repository as Portcullis did at format 2, for example
-  // without expanding ApplicationSets. It would otherwise find problems that the file cannot list.
-  bool needs_earlier_reading() const { return oldest_version_ < 3; }
+  // Returns true if the file has format 1 or 2, or has an unchecked input in one of those formats
+  // that this run could update.
+  bool relies_on_version_2() const { return relies_on_version_2_; }
 
   // Returns the entries for policy findings in formats 1 and 2. Observe does not use them; the
   // caller matches them against the results of project::ViolationSearch.
@@ -91,12 +89,12 @@ class OldFormats {
   Comparison version_2_;  // holds the unchecked inputs and warnings of formats 1 and 2
   Comparison version_3_;
   bool has_entries_ = false;
-  // The oldest format among the file itself and the unchecked inputs that this run could update.
-  std::int64_t oldest_version_;
+  bool relies_on_version_2_;
   // True if an entry of format 3 accepted a problem whose current identity differs from the
   // entry's.
   bool has_loose_match_ = false;
-  std::vector<std::string> tolerated_;
+  // The old identities, without digests, of the unchecked inputs that old entries have accepted.
+  std::set<Identity> accepted_inputs_;
 };
 
 }  // namespace portcullis::baseline

@@ -4,6 +4,7 @@
 
 #include <initializer_list>
 #include <string_view>
+#include <utility>
 
 #include "base/join.h"
 #include "baseline/digests.h"
@@ -78,14 +79,9 @@ std::vector<Identity> WithEachDigest(const Identity& id,
   return identities;
 }
 
-}  // namespace
-
-OldIdentities OldIdentitiesOfUnchecked(project::UncheckedInput unchecked, const InputFiles& files) {
+OldIdentities CandidatesFor(project::UncheckedInput unchecked, const InputFiles& files) {
   project::UncheckedReason& reason = unchecked.reason;
   const project::OldRecord& old = reason.old;
-  // Older versions wrote no entry for this input. An old entry that names the same chart or
-  // directory belongs to another Flux or Argo CD object, so it must not match.
-  if (old.is_unnoticed && !old.source.empty()) return {};
   if (reason.error) {
     if (old.source.empty()) return {};  // no old baseline could accept this error
     reason.error->span.file = old.source;
@@ -114,6 +110,15 @@ OldIdentities OldIdentitiesOfUnchecked(project::UncheckedInput unchecked, const 
       UnreadDigest(doc::WithoutEntry(arena, object, "metadata"), kFirstVersion3Rules);
   return {WithEachDigest(id, {id.digest, first}),
           WithEachDigest(id, {Version2ValuesDigest(object), FieldsDigest(object), ""})};
+}
+
+}  // namespace
+
+OldIdentities OldIdentitiesOfUnchecked(project::UncheckedInput unchecked, const InputFiles& files) {
+  const bool shares_entry = unchecked.reason.old.shares_entry;
+  OldIdentities out = CandidatesFor(std::move(unchecked), files);
+  out.shares_entry = shares_entry;
+  return out;
 }
 
 OldIdentities OldIdentitiesOfError(const base::Error& error, const input::Document* object,

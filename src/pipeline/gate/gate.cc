@@ -108,9 +108,7 @@ bool Gate::AddUnchecked(const project::UncheckedInput& unchecked) {
   if (IsAccepted(gap) || (!is_named && !CountsWhenStrict(gap, options_.apply.validate)))
     return false;
   const baseline::Match match = is_named ? baseline::Match::kNew : ObserveUnchecked(unchecked);
-  if (match == baseline::Match::kAccepted ||
-      (match == baseline::Match::kNew && excuses_->Tolerates(unchecked)))
-    return true;
+  if (match == baseline::Match::kAccepted) return true;
   if (is_named || options_.strict) FailOn(unchecked, match);
   return false;
 }
@@ -124,8 +122,7 @@ bool Gate::AddFailedRelease(const project::UncheckedInput& unchecked) {
     changed.span.file = FileOf(unchecked);
     sink_.Advice(changed);
   }
-  if (match == baseline::Match::kChanged ||
-      (match == baseline::Match::kNew && !excuses_->Tolerates(unchecked))) {
+  if (match == baseline::Match::kChanged || match == baseline::Match::kNew) {
     can_record_ = true;
     return false;
   }

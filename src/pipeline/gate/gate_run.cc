@@ -75,7 +75,7 @@ class ApplyRun {
                   .scope = {options.environment, options.evaluation.baseline_scope},
                   .looks_for = [&gate](std::string_view gap) { return gate.LooksFor(gap); }},
                  excuse_problems_),
-        session_(options, sink_, excuses_.needs_earlier_reading()),
+        session_(options, sink_, excuses_.relies_on_version_2()),
         mutated_(options.output_path, options.output_is_file),
         why_(session_, secrets_, report::Style(sink_.console().color)) {}
 

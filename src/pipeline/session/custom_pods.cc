@@ -66,8 +66,6 @@ bool NamesPods(const policy::IndexEntry& entry) {
 
 }  // namespace
 
-bool HasPodTemplate(const doc::Value& spec) { return HasMemberThat(IsPartOfPodTemplate, {}, spec); }
-
 bool DescribesPods(const doc::Value& spec) { return HasMemberThat(IsSettingOfPod, {}, spec); }
 
 bool EscapesPodPolicy(const input::Document& object, const engine::ManifestResult& result,

@@ -12,8 +12,6 @@
 
 namespace portcullis::pipeline {
 
-// Returns true if the spec has a `containers` list or a `securityContext` at any depth.
-bool HasPodTemplate(const doc::Value& spec);
 // Returns true if the spec has a Pod template, a single container, or another setting that only
 // makes sense for a Pod.
 bool DescribesPods(const doc::Value& spec);

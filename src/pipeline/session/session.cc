@@ -53,10 +53,10 @@ world::Options WorldOptionsOf(const Options& options) {
 }
 
 // Who fails on remote charts asks for whole ones.
-project::SearchOptions SearchOf(const Options& options, bool reads_as_version_2) {
+project::SearchOptions SearchOf(const Options& options, bool also_renders_charts_alone) {
   project::SearchOptions search = options.search;
   search.whole_charts = std::ranges::count(options.apply.fail_on, "remote-charts") != 0;
-  search.reads_as_version_2 = reads_as_version_2;
+  search.also_renders_charts_alone = also_renders_charts_alone;
   search.fails_invalid = options.apply.validate == ValidateMode::kStrict;
   return search;
 }
@@ -113,10 +113,10 @@ bool IsUnderTest(const input::Document& document, const Options& options) {
 
 }  // namespace
 
-Session::Session(const Options& options, DiagnosticSink& sink, bool reads_as_version_2)
+Session::Session(const Options& options, DiagnosticSink& sink, bool also_renders_charts_alone)
     : options_(options),
       sink_(sink),
-      inputs_(WorldOptionsOf(options), sink, SearchOf(options, reads_as_version_2)) {}
+      inputs_(WorldOptionsOf(options), sink, SearchOf(options, also_renders_charts_alone)) {}
 
 void Session::Load() {
   const std::vector<ClusterCrd> crds = ReadClusterKinds(options_, sink_);

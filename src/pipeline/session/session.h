@@ -52,8 +52,8 @@ class Session {
   using Take = std::function<void(const input::Document&, const engine::ManifestResult&)>;
 
   // `options` and `sink` are borrowed.
-  // For `reads_as_version_2`, see project::SearchOptions.
-  Session(const Options& options, DiagnosticSink& sink, bool reads_as_version_2 = false);
+  // For `also_renders_charts_alone`, see project::SearchOptions.
+  Session(const Options& options, DiagnosticSink& sink, bool also_renders_charts_alone = false);
 
   // Loads policies and everything that evaluation may look up.
   void Load();

@@ -264,8 +264,7 @@ void Session::NoteForeignWorkload(Visit& visit) {
   inputs_.reader().found().AddUncheckedPods(
       document, {.gap = project::Gap::kRelease,
                  .code = "pods",
-                 .text = policies + " are not checked for the Pods of this kind",
-                 .old = {.is_unnoticed = !has_standards || !HasPodTemplate(spec)}});
+                 .text = policies + " are not checked for the Pods of this kind"});
 }
 
 void Session::NoteUnconverted(const Visit& visit) {

@@ -95,8 +95,8 @@ struct OldRecord {
   // gave `code` as its reason.
   std::string source = {};
   std::string code = {};
-  // True if older versions wrote no entry for this input.
-  bool is_unnoticed = false;
+  // True if another release shares the build, and has already been compared with its old entry.
+  bool shares_entry = false;
 };
 
 // Says why an input was not checked, and holds the unchecked content. A baseline stores a digest of

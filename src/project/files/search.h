@@ -38,9 +38,10 @@ struct SearchOptions {
   bool cache = true;           // see cache.h
   bool validates = false;      // the command is `validate`
   bool fails_invalid = false;  // an invalid object fails the run, and is not only warned of
-  // Leaves unchecked what the releases that wrote baseline versions 1 and 2 left unchecked, such as
-  // ApplicationSets. Such a baseline has no entries for what is behind those inputs.
-  bool reads_as_version_2 = false;
+  // True if a local chart that only ApplicationSets install is also rendered with its own values.
+  // Baselines of versions 1 and 2 name the objects of that rendering, such as Pod/default/chart,
+  // because ApplicationSets were not expanded then.
+  bool also_renders_charts_alone = false;
   // True if the run writes objects that may be deployed. Rendered charts are then neither read from
   // the cache nor stored in it, because every installation would get the same random passwords.
   bool deploys_objects = false;
@@ -52,7 +53,7 @@ struct SearchOptions {
 
   // Whether to take what kubectl and Flux take, although YAML and Kustomize do not: a repeated key,
   // and a kustomization that lists a file outside its directory.
-  bool IsLenient() const { return validates || (gitops && !reads_as_version_2); }
+  bool IsLenient() const { return validates || gitops; }
 };
 
 class SearchFilter final : public input::FolderFilter {

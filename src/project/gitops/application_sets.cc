@@ -81,8 +81,6 @@ class SetExpander {
         arena_(arena) {}
 
   base::Result<std::vector<input::Document>> Expand() {
-    if (index_.options().reads_as_version_2)
-      return NotExpanded("its generators are not evaluated until the baseline is updated");
     PC_TRY(RequireOnly(spec_,
                        "generators template goTemplate goTemplateOptions syncPolicy strategy "
                        "preservedFields ignoreApplicationDifferences applyNestedSelectors",

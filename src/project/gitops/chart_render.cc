@@ -146,8 +146,7 @@ class PreparedChart {
           {.gap = Gap::kRelease,
            .code = std::string(kSkippedSchema),
            .text = "its values.schema.json was not applied, because it refers to a URL; newer "
-                   "versions of Helm may refuse such a chart",
-           .old = {.is_unnoticed = true}});
+                   "versions of Helm may refuse such a chart"});
     }
     if (!features_.checks_install_or_upgrade || !chart_.is_upgraded) return out;
     HelmOptions upgrade = options_;

@@ -159,8 +159,7 @@ Value FluxVariables::AsDeployed(const GitOpsIndex::Object& source) {
   std::vector<const VariableScope*> scopes;
   for (const std::size_t number : roots_.Of(source.path))
     scopes.push_back(kustomizations_[number].scope);
-  if (scopes.size() != 1 || scopes[0] == nullptr || index_.options().reads_as_version_2)
-    return written;
+  if (scopes.size() != 1 || scopes[0] == nullptr) return written;
   const Substituted deployed = Substitute(written, *scopes[0], arena_);
   return deployed.unresolved.empty() ? deployed.object : written;
 }

@@ -228,7 +228,8 @@ void ReleaseRenderer::AddPlan(const ReleasePlan& plan, const Release& planned,
     list.insert(list.end(), deployers.begin(), deployers.end());
   };
   for (const ReleasePlan::Chart& chart : plan.charts) {
-    round.charts.insert(chart.directory);
+    if (!options_.also_renders_charts_alone || release.kind == planned.declared.kind)
+      round.charts.insert(chart.directory);
     const std::string source = chart.directory.empty()
                                    ? std::string(input::RenderedSource(release.input))
                                    : shown(chart.directory);
@@ -339,8 +340,7 @@ ReleaseRenderer::Build& ReleaseRenderer::AddChart(ReleasePlan::Chart chart,
       const UncheckedReason reason{
           .gap = Gap::kRemoteChart,
           .code = "unrendered:excluded",
-          .text = "its chart was not fetched, because --exclude names its file",
-          .old = {.is_unnoticed = true}};
+          .text = "its chart was not fetched, because --exclude names its file"};
       return Rendering{.texts = {}, .unchecked = {reason}, .lacks_dependency = true};
     }
     ReleasePlan::Chart complete = planned;
@@ -429,7 +429,7 @@ ReleaseRenderer::Output ReleaseRenderer::Assemble(const Round& round) {
     if (!rendering.ok() || (rendering->lacks_dependency && options_.whole_charts)) continue;
     if (build.is_chart && !build.is_remote) {
       ChartUse& use = output.local_charts[build.source];
-      use.has_release = !build.release.empty();
+      use.has_release |= !build.release.empty();
       use.lacks_dependency &= rendering->lacks_dependency;
       for (const std::string& file : build.values_files)
         use.values_files.insert(AbsolutePath(file));

@@ -255,7 +255,6 @@ class ReleasePlanner {
   // and only results that depend on such a variable are skipped.
   void NoteUnresolved(const Substituted& source, const std::string& name, const std::string& key,
                       ReleasePlan::Chart& chart) {
-    if (index_.options().reads_as_version_2) return;
     const auto is_in_key = [&key](const auto& one) {
       return one.path.empty() || one.path.back().key == key;
     };

@@ -66,7 +66,7 @@ void ReleaseRenderer::AddUnchecked(const Build& build, const UncheckedReason& ca
     reason.old.source = build.source;
     reason.old.code = reason.code + (build.release.empty() ? "" : " in " + build.release);
     // Old baselines have one entry for all releases that share a build.
-    if (&release != &build.releases.front()) reason.old.is_unnoticed = true;
+    reason.old.shares_entry = &release != &build.releases.front();
     if (release.expanded.kind != release.declared.kind) NameApplication(release.expanded, reason);
     output.unchecked.push_back({build.source, std::move(reason), release.declared});
   }
