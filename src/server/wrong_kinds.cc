@@ -1,8 +1,6 @@
 #include "server/wrong_kinds.h"
 
-#include <algorithm>
 #include <cstddef>
-#include <set>
 #include <string_view>
 
 #include "controllers/loaded_state.h"
@@ -10,43 +8,41 @@
 #include "json/json.h"
 #include "model/exception.h"
 #include "policy/common/field_errors.h"
-#include "policy/kyverno/cel/family.h"
+#include "policy/kyverno/cel/near_misses.h"
 
 namespace portcullis::server {
 namespace {
 
-// Returns the kinds of the loaded policies that have this name. If `tenant` is not empty, the
-// policies of other namespaces are left out.
-std::set<std::string_view> KindsOfPoliciesNamed(std::string_view name, std::string_view tenant,
-                                                const Generation& generation) {
-  std::set<std::string_view> out;
+using policy::kyverno::FindNearMisses;
+using policy::kyverno::NearMiss;
+
+// Returns the loaded policies. If `tenant` is not empty, those of other namespaces are left out.
+policy::kyverno::PolicyNames LoadedNames(std::string_view tenant, const Generation& generation) {
+  policy::kyverno::PolicyNames out;
   for (const engine::PolicySet::Member& member : generation.snapshot->policies->families()) {
     for (std::size_t i = 0; i < member.set->size(); ++i) {
       const policy::PolicyInfo& info = member.set->info(i);
-      if (info.type != nullptr && info.name == name &&
-          (tenant.empty() || info.ns.empty() || info.ns == tenant))
-        out.insert(info.type->name);
+      if (info.type != nullptr && (tenant.empty() || info.ns.empty() || info.ns == tenant))
+        out.emplace(info.name, info.type->name);
     }
   }
   return out;
 }
 
-// Returns true if the reference leads to no policy that it could exempt from. `kinds` are those of
-// the policies with the reference's name.
-bool IsDangling(const model::PolicyReference& reference, const std::set<std::string_view>& kinds) {
-  return !reference.is_classic &&
-         (!kinds.contains(reference.kind) ||
-          policy::FindPolicyKind(reference.kind)->family != policy::Family::kKyvernoCel);
+std::vector<policy::kyverno::PolicyRef> PolicyRefsOf(const model::Exception& exception) {
+  std::vector<policy::kyverno::PolicyRef> out;
+  for (const model::PolicyReference& one : exception.references) {
+    if (!one.is_classic) out.push_back({std::string(one.name), std::string(one.kind)});
+  }
+  return out;
 }
 
-// Returns the end of a sentence that says what an exception does to a policy of the kind `actual`,
-// if it names that policy under the kind `named`.
-std::string EffectOfWrongKind(const policy::PolicyKind& actual, std::string_view named,
-                              bool only_validates) {
+// Returns the end of a sentence that says what the exception does to the policy that it misses.
+std::string EffectOf(const NearMiss& miss) {
+  const policy::PolicyKind& actual = *miss.actual;
   if (actual.family != policy::Family::kKyvernoCel) return "does not apply to it";
   const std::string hint = " (write `kind: " + std::string(actual.name) + "`)";
-  if (only_validates || !policy::kyverno::IsStoppedByWrongKind(actual, named))
-    return "does not apply to it" + hint;
+  if (!miss.stops_policy) return "does not apply to it" + hint;
   if (actual.verb == policy::Verb::kMutate)
     return "exempts no request, and stops any mutation of existing objects that it might match" +
            hint;
@@ -63,18 +59,12 @@ std::vector<std::string> WrongKindsInException(const doc::Value& exception,
       use.is_tenants ? doc::MapAt(exception, "metadata").StringAt("namespace") : "";
   const bool only_validates = use.is_tenants || decoded.containers.has_value();
   std::vector<std::string> out;
-  for (std::size_t i = 0; i < decoded.references.size(); ++i) {
-    const model::PolicyReference& reference = decoded.references[i];
-    const auto kinds = KindsOfPoliciesNamed(reference.name, tenant, generation);
-    if (!IsDangling(reference, kinds)) continue;
-    for (const std::string_view kind : kinds) {
-      if (decoded.Names({kind, {}, reference.name})) continue;
-      out.push_back(
-          policy::Index("spec.policyRefs", i) + ".kind: the policy " + std::string(reference.name) +
-          " has the kind " + std::string(kind) + ", not " + std::string(reference.kind) +
-          ", so this exception " +
-          EffectOfWrongKind(*policy::FindPolicyKind(kind), reference.kind, only_validates));
-    }
+  const auto refs = PolicyRefsOf(decoded);
+  for (const NearMiss& miss :
+       FindNearMisses(refs, only_validates, LoadedNames(tenant, generation))) {
+    out.push_back(policy::Index("spec.policyRefs", miss.index) + ".kind: the policy " +
+                  refs[miss.index].name + " has the kind " + std::string(miss.actual->name) +
+                  ", not " + refs[miss.index].kind + ", so this exception " + EffectOf(miss));
   }
   return out;
 }
@@ -87,10 +77,8 @@ std::vector<std::string> ExceptionsWithWrongKind(const doc::Value& policy,
   if (actual == nullptr || actual->family != policy::Family::kKyvernoCel ||
       actual->verb != policy::Verb::kDelete || generation.for_controllers == nullptr)
     return {};
-  const auto kinds = KindsOfPoliciesNamed(id.name, /*tenant=*/{}, generation);
-  const auto misses = [&](const model::PolicyReference& reference) {
-    return reference.name == id.name && IsDangling(reference, kinds);
-  };
+  policy::kyverno::PolicyNames names = LoadedNames(/*tenant=*/{}, generation);
+  names.emplace(id.name, id.kind);
   std::vector<std::string> out;
   for (const auto& [path, stored] : generation.for_controllers->policies) {
     if (path.find("/policyexceptions/") == path.npos) continue;
@@ -98,13 +86,15 @@ std::vector<std::string> ExceptionsWithWrongKind(const doc::Value& policy,
     const doc::Value exception = json::Parse(stored.object->text, arena).value_or({});
     const model::PolicyId own = model::PolicyId::Of(exception);
     const model::Exception decoded = model::DecodeException(exception);
-    const auto wrong = std::ranges::find_if(decoded.references, misses);
-    if (wrong == decoded.references.end() || decoded.Names(id) || decoded.containers ||
-        !settings.Trusts(own.ns))
-      continue;
-    out.push_back("PolicyException " + std::string(own.ns) + "/" + std::string(own.name) +
-                  " names this policy under the kind " + std::string(wrong->kind) + ", so it " +
-                  EffectOfWrongKind(*actual, wrong->kind, /*only_validates=*/false));
+    if (!settings.Trusts(own.ns)) continue;
+    const auto refs = PolicyRefsOf(decoded);
+    for (const NearMiss& miss : FindNearMisses(refs, decoded.containers.has_value(), names)) {
+      if (!miss.stops_policy || miss.actual != actual || refs[miss.index].name != id.name) continue;
+      out.push_back("PolicyException " + std::string(own.ns) + "/" + std::string(own.name) +
+                    " names this policy under the kind " + refs[miss.index].kind + ", so it " +
+                    EffectOf(miss));
+      break;
+    }
   }
   return out;
 }

@@ -25,6 +25,7 @@
 #include "policy/common/expression.h"
 #include "policy/common/field_errors.h"
 #include "policy/common/verdict.h"
+#include "policy/kyverno/cel/near_misses.h"
 #include "policy/kyverno/common/exception_scope.h"
 
 namespace portcullis::policy::kyverno {
@@ -45,11 +46,6 @@ struct ExceptionLists {
   bool values = false;  // `exceptions.allowedValues`
 
   void AddThoseOf(const Expression& expression);
-};
-
-struct PolicyRef {
-  std::string name;
-  std::string kind;
 };
 
 // The expressions of an exception: as written, or as they read for a kind of workloads.

@@ -345,7 +345,7 @@ class KyvernoLoader final : public FamilyLoader {
 
   void IndexNames() {
     for (const Kind& kind : kinds_) {
-      for (const auto& policy : kind.policies) names_.emplace(policy->info.kind, policy->info.name);
+      for (const auto& policy : kind.policies) names_.emplace(policy->info.name, policy->info.kind);
     }
     exceptions_by_name_ = ByPolicyName(exceptions_);
     invalid_by_name_ = ByPolicyName(invalid_exceptions_);
@@ -373,7 +373,7 @@ class KyvernoLoader final : public FamilyLoader {
         notes.back().path = path + "kind";
         continue;
       }
-      const bool known = names_.contains({ref.kind, ref.name});
+      const bool known = names_.contains({ref.name, ref.kind});
       const auto& refused = kind->refused;
       if (!known && std::find(refused.begin(), refused.end(), ref.name) == refused.end()) {
         notes.push_back(Note(base::ErrorCode::kNotFound,
@@ -406,13 +406,14 @@ class KyvernoLoader final : public FamilyLoader {
       exception.problem = std::move(problem);
       invalid_exceptions_.push_back(std::make_shared<PolicyException>(std::move(exception)));
     };
-    const auto misses_by_kind = [&](const PolicyRef& ref) {
-      return ref.name == policy.name && IsStoppedByWrongKind(*policy.type, ref.kind) &&
-             !names_.contains({ref.kind, ref.name});
-    };
     const auto add_if_missed = [&](const std::shared_ptr<PolicyException>& exception) {
-      if (!exception->scope.only_validates() && !exception->RefersTo(policy.kind, policy.name) &&
-          std::ranges::any_of(exception->refs, misses_by_kind))
+      const auto stops_it = [&](const NearMiss& miss) {
+        return miss.stops_policy && miss.actual == policy.type &&
+               exception->refs[miss.index].name == policy.name;
+      };
+      if (!exception->RefersTo(policy.kind, policy.name) &&
+          std::ranges::any_of(
+              FindNearMisses(exception->refs, exception->scope.only_validates(), names_), stops_it))
         add(*exception, "its policyRefs lack the kind " + policy.kind);
     };
     std::ranges::for_each(ExceptionsNaming(policy.name), add_if_missed);
@@ -473,7 +474,7 @@ class KyvernoLoader final : public FamilyLoader {
     const auto means_policy = [&](const PolicyRef& ref) {
       const bool means_other = ref.kind == "ClusterPolicy"
                                    ? shared_->classic_policies.contains(ref.name)
-                                   : names_.contains({ref.kind, ref.name});
+                                   : names_.contains({ref.name, ref.kind});
       return ref.name == info.name && (ref.kind == info.kind || !means_other);
     };
     for (const auto& exception : Naming(untrusted_by_name_, info.name)) {
@@ -542,20 +543,13 @@ class KyvernoLoader final : public FamilyLoader {
   std::vector<std::shared_ptr<PolicyException>> invalid_exceptions_;
   std::vector<std::shared_ptr<PolicyException>> untrusted_exceptions_;  // see ExceptionUse
   // Finish makes these, so that it need not compare each exception with each policy.
-  std::set<std::pair<std::string, std::string>> names_;  // the kind and name of each policy
+  PolicyNames names_;
   ExceptionsByPolicy exceptions_by_name_;
   ExceptionsByPolicy invalid_by_name_;
   ExceptionsByPolicy untrusted_by_name_;
 };
 
 }  // namespace
-
-bool IsStoppedByWrongKind(const PolicyKind& actual, std::string_view named) {
-  if (actual.validates()) return false;
-  const PolicyKind* known = FindPolicyKind(named);
-  return actual.verb == Verb::kDelete || known == nullptr ||
-         (known->family == actual.family && known->verb == actual.verb);
-}
 
 std::unique_ptr<FamilyLoader> NewLoader() { return NewLoader(std::make_shared<CrossReferences>()); }
 

@@ -6,7 +6,6 @@
 // (kind.h); a new one is added where the loader is made.
 
 #include <memory>
-#include <string_view>
 
 #include "policy/common/family.h"
 #include "policy/kyverno/common/cross_references.h"
@@ -16,14 +15,6 @@ namespace portcullis::policy::kyverno {
 std::unique_ptr<FamilyLoader> NewLoader();
 // For a set that also has classic policies, whose loader gets the same `shared`.
 std::unique_ptr<FamilyLoader> NewLoader(std::shared_ptr<CrossReferences> shared);
-
-// Returns true if a CEL policy of the kind `actual` treats an exception as invalid that has the
-// policy's name under the kind `named`. It is for references whose own policy does not exist.
-//
-// A deletion cannot be undone, so every kind counts for a policy that deletes. For other policies,
-// only a misspelt kind or the namespaced variant counts. Otherwise the leftover exception of a
-// removed policy would switch off a namesake, such as one that generates a default-deny rule.
-bool IsStoppedByWrongKind(const PolicyKind& actual, std::string_view named);
 
 }  // namespace portcullis::policy::kyverno
 
