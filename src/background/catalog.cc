@@ -547,11 +547,11 @@ std::vector<std::string> Catalog::Idle(const controllers::Selection& enabled) co
   return out;
 }
 
-bool Catalog::IsControllersOnly(std::string_view label) const {
+bool Catalog::IsControllersOnly(const world::Reader& reader) const {
   return std::ranges::any_of(policies_, [&](const PolicyEntry& policy) {
     return !policy.Has(RuleType::kValidate) && !policy.Has(RuleType::kMutate) &&
-           !policy.Has(RuleType::kVerifyImages) &&
-           (label == policy.Describe() || label == policy.info->kind + " " + policy.info->name);
+           !policy.Has(RuleType::kVerifyImages) && reader.kind == policy.info->kind &&
+           reader.name == policy.info->name;
   });
 }
 

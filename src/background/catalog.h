@@ -226,8 +226,8 @@ class Catalog {
 
   // Returns the policies that need a disabled controller, in the form "ClusterPolicy add-quota".
   std::vector<std::string> Idle(const controllers::Selection& enabled) const;
-  // Returns true if the policy does nothing at admission. `label` is the policy's kind and name.
-  bool IsControllersOnly(std::string_view label) const;
+  // Returns true if the policy does nothing at admission.
+  bool IsControllersOnly(const world::Reader& reader) const;
   // Returns what the webhooks must match to record requests for the enabled rules. A request is
   // recorded if a watch cannot show what the rule reads.
   std::vector<webhooks::PolicyNeed> RecordingNeeds(const controllers::Selection& enabled,

@@ -28,28 +28,22 @@ ClusterResource ResourceOf(const schema::Kind& kind, const std::string& ns) {
 }
 
 void AddLookUp(const schema::Kind& kind, const std::string& ns,
-               const std::vector<std::string>& readers, std::vector<WantedObjects::Item>& out) {
+               const std::vector<world::Reader>& readers, std::vector<WantedObjects::Item>& out) {
   ClusterResource resource = ResourceOf(kind, kind.namespaced ? ns : std::string());
   const auto known = std::ranges::find_if(
       out, [&](const WantedObjects::Item& other) { return other.resource.path == resource.path; });
   WantedObjects::Item& item = known == out.end() ? out.emplace_back() : *known;
   item.resource = std::move(resource);
-  for (const std::string& reader : readers) {
+  for (const world::Reader& reader : readers) {
     if (std::ranges::find(item.readers, reader) == item.readers.end()) {
       item.readers.push_back(reader);
     }
   }
 }
 
-// A reader is a kind and a name.
-bool IsTenant(std::string_view reader) {
-  const policy::PolicyKind* kind = policy::FindPolicyKind(reader.substr(0, reader.find(' ')));
-  return kind != nullptr && kind->namespaced;
-}
-
 void AddUnreadable(const std::string& what, const std::string& why,
-                   const std::vector<std::string>& readers, std::vector<Unreadable>& out) {
-  for (const std::string& reader : readers) out.push_back({what, why, reader});
+                   const std::vector<world::Reader>& readers, std::vector<Unreadable>& out) {
+  for (const world::Reader& reader : readers) out.push_back({what, why, reader});
 }
 
 // What a rule about the resource would be told: `no resource "pod" in the API group ""`.
@@ -179,9 +173,9 @@ WantedObjects ChooseObjects(const world::PolicyReads& reads, const engine::Snaps
       continue;
     }
     for (const bool is_tenant : {false, true}) {
-      std::vector<std::string> alike;
-      std::ranges::copy_if(readers, std::back_inserter(alike), [&](const std::string& reader) {
-        return IsTenant(reader) == is_tenant;
+      std::vector<world::Reader> alike;
+      std::ranges::copy_if(readers, std::back_inserter(alike), [&](const world::Reader& reader) {
+        return reader.IsNamespaced() == is_tenant;
       });
       if (alike.empty()) continue;
       const LookUpAccess access = AccessTo(resource, std::nullopt, is_tenant, allowed, files);
@@ -191,8 +185,8 @@ WantedObjects ChooseObjects(const world::PolicyReads& reads, const engine::Snaps
   }
   for (WantedObjects::Item& item : out.look_ups) {
     item.resource.is_probe =
-        !cached && std::ranges::none_of(item.readers, [](const std::string& reader) {
-          return reader.starts_with("GlobalContextEntry ");
+        !cached && std::ranges::none_of(item.readers, [](const world::Reader& reader) {
+          return reader.kind == "GlobalContextEntry";
         });
   }
   return out;
@@ -204,7 +198,7 @@ std::vector<Unreadable> MissingObjects(const world::PolicyReads& reads,
   std::vector<Unreadable> out;
   base::Arena arena;
   const provider::ResourceName config_maps{"", "v1", "configmaps", {}};
-  std::set<std::string_view> told;
+  std::set<world::Reader> told;
   for (const auto& [place, readers] : reads.config_maps()) {
     const auto& [ns, name] = place;
     if (files.GetResource(config_maps, ns, name, arena).found()) continue;
@@ -217,7 +211,7 @@ std::vector<Unreadable> MissingObjects(const world::PolicyReads& reads,
     if (read.resource.empty() || files.HasAll({read.group, read.version, read.resource, {}})) {
       continue;
     }
-    for (const std::string& reader : readers) {
+    for (const world::Reader& reader : readers) {
       if (read.resource == config_maps.resource && told.contains(reader)) continue;
       out.push_back(
           {LookUpName(read.group, read.resource), "there are none among the files", reader});

@@ -66,16 +66,16 @@ std::string ProblemOf(const AllowedLookUp& item, const schema::TypeTable& types)
 
 // What a policy asks for in vain.
 struct Unreadable {
-  std::string what;    // "apps/deployments"
-  std::string why;     // "--look-up does not allow it"
-  std::string reader;  // "ClusterPolicy team-labels"
+  std::string what;  // "apps/deployments"
+  std::string why;   // "--look-up does not allow it"
+  world::Reader reader;
   bool operator==(const Unreadable&) const = default;
 };
 
 struct WantedObjects {
   struct Item {
     ClusterResource resource;
-    std::vector<std::string> readers;  // the policies that need it
+    std::vector<world::Reader> readers;  // the policies that need it
     bool operator==(const Item&) const = default;
   };
   std::vector<Item> params;

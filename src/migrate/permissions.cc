@@ -52,7 +52,7 @@ bool AddLookUp(const Grants& grants, const ApiResource& resource, LookUps& out) 
 
 // For policies that choose a lookup's resource at run time, grants the resources that Kyverno may
 // read in all namespaces, apart from those in its own API groups.
-void AddUnknownLookUps(const Survey& survey, const std::set<std::string>& readers, LookUps& out,
+void AddUnknownLookUps(const Survey& survey, const std::set<world::Reader>& readers, LookUps& out,
                        Findings& findings) {
   for (const background::ResourcePtr& resource : survey.client.resources()->all()) {
     if (resource->is_preferred && resource->is_stored && !IsKyvernosOwnGroup(resource->group) &&
@@ -60,15 +60,15 @@ void AddUnknownLookUps(const Survey& survey, const std::set<std::string>& reader
         KyvernoReads(survey.grants, *resource))
       out.granted.insert(lookup::LookUpName(resource->group, resource->plural));
   }
-  for (const std::string& reader : readers)
-    findings.Note("lookup-unknown", reader,
+  for (const world::Reader& reader : readers)
+    findings.Note("lookup-unknown", reader.ToString(),
                   "only a request tells which resource it looks up, so lookUp has all that Kyverno "
                   "may read in every namespace");
 }
 
-// Maps an API group and a resource to the policies that look it up during admission, each as "Kind
-// name". The resource is empty if only a request tells it.
-using LookUpReaders = std::map<std::pair<std::string, std::string>, std::set<std::string>>;
+// Maps an API group and a resource to the policies that look it up during admission. The resource
+// is empty if only a request tells it.
+using LookUpReaders = std::map<std::pair<std::string, std::string>, std::set<world::Reader>>;
 
 LookUpReaders ReadersOfLookUps(const Survey& survey) {
   LookUpReaders out;
@@ -76,17 +76,17 @@ LookUpReaders ReadersOfLookUps(const Survey& survey) {
     for (const controllers::Requirement& one : survey.RequirementsOf(document)) {
       if (one.type != controllers::Requirement::Type::kLookUp) continue;
       out[{one.permission.resource.group, one.permission.resource.resource}].insert(
-          std::string(document.StringAt("kind")) + " " + NameOf(document));
+          {std::string(document.StringAt("kind")), NameOf(document)});
     }
   }
   // The requirements leave out a lookup that they cannot resolve, but Kyverno may allow it.
   for (const auto& [read, readers] : survey.builder->reads().resources()) {
     if (lookup::IsAlwaysAllowed(read.group, read.resource)) continue;
-    for (const std::string& reader : readers) {
+    for (const world::Reader& reader : readers) {
       // RBAC alone limits the lookups of controllers. A reader's name lacks its namespace, so it
-      // may stand for several namespaced policies.
-      if (!survey.catalog().IsControllersOnly(reader) || reader.starts_with("Policy ") ||
-          reader.starts_with("Namespaced"))
+      // may stand for several namespaced policies. No CleanupPolicy runs at admission.
+      if (!survey.catalog().IsControllersOnly(reader) ||
+          (reader.IsNamespaced() && reader.kind != "CleanupPolicy"))
         out[{read.group, read.resource}].insert(reader);
     }
   }
@@ -209,18 +209,19 @@ LookUps ChooseLookUps(const Survey& survey, Findings& findings) {
     if (is_added) out.named.insert(name);
     // Kyverno's chart lets it read some resources in its own namespace, such as Secrets.
     const bool is_limited = out.granted.contains(name + "@" + survey.kyverno.ns);
-    for (const std::string& reader : readers) {
+    for (const world::Reader& reader : readers) {
       if (is_limited) {
-        findings.Attention("lookup-limited", reader,
+        findings.Attention("lookup-limited", reader.ToString(),
                            "it looks up " + name +
                                ", which Kyverno may read only in the namespaces that lookUp names. "
                                "Elsewhere that is now an error even if the lookup has a default");
       } else if (is_added) {
-        findings.Note("lookup", name, "policies look it up, so values.yaml allows that", reader);
+        findings.Note("lookup", name, "policies look it up, so values.yaml allows that",
+                      reader.ToString());
       } else if (!survey.catalog().IsControllersOnly(reader) &&
                  (resource == nullptr || !survey.OwnValuesList("lookUp", name))) {
         findings.Attention(
-            "lookup-refused", reader,
+            "lookup-refused", reader.ToString(),
             "it looks up " + name +
                 (resource == nullptr ? ", which the cluster does not have"
                                      : ", which Kyverno may not read") +
@@ -232,8 +233,10 @@ LookUps ChooseLookUps(const Survey& survey, Findings& findings) {
   for (const auto& [kind, readers] : reads.params()) {
     const background::ResourcePtr resource = served->FindKind(kind.first, kind.second);
     // The API server reads the parameters of native policies itself.
-    const bool is_native = std::ranges::all_of(
-        readers, [](const std::string& reader) { return Contains(reader, "AdmissionPolicy "); });
+    const bool is_native = std::ranges::all_of(readers, [](const world::Reader& reader) {
+      const policy::PolicyKind* type = policy::FindPolicyKind(reader.kind);
+      return type != nullptr && type->family == policy::Family::kNative;
+    });
     if (is_native || resource == nullptr) continue;
     if (KyvernoReads(survey.grants, *resource)) {
       (reads.IsParamOfCluster(kind) ? out.parameters : out.granted)

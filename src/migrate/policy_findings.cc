@@ -182,7 +182,7 @@ void AddDifference(std::string_view id, std::string subject, std::string object,
   AddRow(differences::Table::BuiltIn().At(id), std::move(subject), std::move(object), findings);
 }
 
-void FindTemplates(const Value& config_map, const std::vector<std::string>& readers,
+void FindTemplates(const Value& config_map, const std::vector<world::Reader>& readers,
                    Findings& findings) {
   const auto has_variable = [](const doc::MapEntry& entry) {
     return entry.value.is_string() &&
@@ -190,8 +190,8 @@ void FindTemplates(const Value& config_map, const std::vector<std::string>& read
                                [](const variables::Piece& piece) { return !piece.hole.empty(); });
   };
   if (std::ranges::none_of(MapAt(config_map, "data").as_map(), has_variable)) return;
-  for (const std::string& reader : readers)
-    AddDifference("templates-in-config-maps", reader, Describe(config_map), findings);
+  for (const world::Reader& reader : readers)
+    AddDifference("templates-in-config-maps", reader.ToString(), Describe(config_map), findings);
 }
 
 void FindBlindPatches(const Value& policy, Findings& findings) {

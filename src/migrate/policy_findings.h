@@ -13,6 +13,7 @@
 #include "differences/finder.h"
 #include "migrate/findings.h"
 #include "migrate/reading.h"
+#include "world/policy_reads.h"
 #include "world/policy_sources.h"
 
 namespace portcullis::migrate {
@@ -43,7 +44,7 @@ void AddDifference(std::string_view id, std::string subject, std::string object,
                    Findings& findings);
 // Reports each of `readers`, the policies that read the ConfigMap, if the ConfigMap's data has a
 // `{{ }}` variable.
-void FindTemplates(const Value& config_map, const std::vector<std::string>& readers,
+void FindTemplates(const Value& config_map, const std::vector<world::Reader>& readers,
                    Findings& findings);
 // Reports a mutation that would change a list again each time that it runs. It reads only the
 // policy, so it serves when there is no object to try the mutation on.

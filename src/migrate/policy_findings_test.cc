@@ -40,10 +40,10 @@ TEST_F(PolicyFindings, TheConfigMapNamesAnAccountOnlyAmongRequesters) {
 
 TEST_F(PolicyFindings, OnlyAVariableIsATemplate) {
   Findings findings;
-  FindTemplates(ConfigMapWith("{a: '{{ not closed'}"), {"ClusterPolicy p"}, findings);
-  FindTemplates({}, {"ClusterPolicy p"}, findings);
+  FindTemplates(ConfigMapWith("{a: '{{ not closed'}"), {{"ClusterPolicy", "p"}}, findings);
+  FindTemplates({}, {{"ClusterPolicy", "p"}}, findings);
   EXPECT_TRUE(findings.all().empty());
-  FindTemplates(ConfigMapWith("{a: '{{request.name}}'}"), {"ClusterPolicy p"}, findings);
+  FindTemplates(ConfigMapWith("{a: '{{request.name}}'}"), {{"ClusterPolicy", "p"}}, findings);
   ASSERT_EQ(findings.all().size(), 1U);
   EXPECT_EQ(findings.all().begin()->first.code, "difference");
   EXPECT_EQ(findings.all().begin()->second.first, std::vector<std::string>{"ConfigMap b/a"});

@@ -40,14 +40,14 @@ bool FillsAllTemplatesOf(const doc::Value& config_map, const doc::Value& policy)
 
 }  // namespace
 
-std::vector<std::string> WithoutTemplateUsers(std::vector<std::string> readers,
-                                              const doc::Value& config_map,
-                                              const world::PolicySources& policies) {
+std::vector<world::Reader> WithoutTemplateUsers(std::vector<world::Reader> readers,
+                                                const doc::Value& config_map,
+                                                const world::PolicySources& policies) {
   // A reader is a kind and a name, which Policies of several namespaces can share.
-  std::erase_if(readers, [&](const std::string& reader) {
+  std::erase_if(readers, [&](const world::Reader& reader) {
     return std::ranges::all_of(policies.all(), [&](const world::PolicySource& source) {
       const input::Document& policy = source.document;
-      return reader != std::string(policy.kind) + " " + std::string(policy.name()) ||
+      return reader.kind != policy.kind || reader.name != policy.name() ||
              FillsAllTemplatesOf(config_map, policy.root);
     });
   });

@@ -4,10 +4,10 @@
 // Finds the policies for which a `{{ }}` template in a ConfigMap stays plain text. The function is
 // pure.
 
-#include <string>
 #include <vector>
 
 #include "doc/value.h"
+#include "world/policy_reads.h"
 #include "world/policy_sources.h"
 
 namespace portcullis::migrate {
@@ -15,9 +15,9 @@ namespace portcullis::migrate {
 // Returns `readers` without the policies for which Portcullis fills in all templates of the
 // ConfigMap. Such a policy lists each of its context entries for the ConfigMap in
 // `portcullis/templates`, and reads them by plain keys.
-std::vector<std::string> WithoutTemplateUsers(std::vector<std::string> readers,
-                                              const doc::Value& config_map,
-                                              const world::PolicySources& policies);
+std::vector<world::Reader> WithoutTemplateUsers(std::vector<world::Reader> readers,
+                                                const doc::Value& config_map,
+                                                const world::PolicySources& policies);
 
 }  // namespace portcullis::migrate
 

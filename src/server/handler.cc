@@ -112,10 +112,11 @@ HttpAnswer Handler::AnswerGet(const HttpRequest& request) {
     // kubectl puts its own parameters first: "?timeout=20s&verbose=".
     const bool verbose = request.target.find("?verbose") != std::string_view::npos ||
                          request.target.find("&verbose") != std::string_view::npos;
-    text_ = ReadyText(state_, generation, verbose);
+    Readiness readiness = ReadinessOf(state_, generation, verbose);
+    text_ = std::move(readiness.page);
     answer.body = text_;
     if (generation != nullptr) answer.headers = generation->header;
-    if (!text_.starts_with("ok")) answer.status = path == "/readyz" ? 503 : 500;
+    if (!readiness.is_ready) answer.status = path == "/readyz" ? 503 : 500;
   } else if (path == "/metrics") {
     text_ = MetricsPage(state_, reviewer_.Current());
     answer.content_type = "text/plain; version=0.0.4; charset=utf-8";

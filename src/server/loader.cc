@@ -151,10 +151,11 @@ void Loader::Tell(const LoadedPolicies& loaded) {
                      {{"policy", name}, {"hint", "enable its controller with --controllers"}});
   }
   for (const lookup::Unreadable& item : loaded.unreadable) {
-    if (!is_new("unreadable " + item.what + "\n" + item.why + "\n" + item.reader)) continue;
+    const std::string reader = item.reader.ToString();
+    if (!is_new("unreadable " + item.what + "\n" + item.why + "\n" + reader)) continue;
     state_.log.Write(telemetry::Level::kError,
                      "cannot read a resource that a policy needs; its lookups fail",
-                     {{"resource", item.what}, {"problem", item.why}, {"policy", item.reader}});
+                     {{"resource", item.what}, {"problem", item.why}, {"policy", reader}});
   }
   if (!loaded.missing.empty() && is_new("missing " + loaded.missing)) {
     state_.log.Write(telemetry::Level::kError,

@@ -143,7 +143,7 @@ class LookUps : public testing::Test {
   std::string Unread() const {
     std::string out;
     for (const lookup::Unreadable& item : loaded_.unreadable) {
-      out += item.what + " " + item.reader + ": " + item.why + "\n";
+      out += item.what + " " + item.reader.ToString() + ": " + item.why + "\n";
     }
     return out;
   }

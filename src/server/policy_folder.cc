@@ -476,7 +476,7 @@ void PolicyFolder::AddObjects(lookup::Cache cache, LoadedPolicies& loaded) {
       if (kind.kind == "Secret") loaded.has_secrets = true;
       if (kind.problem.empty()) continue;
 
-      for (const std::string& reader : items[i].readers) {
+      for (const world::Reader& reader : items[i].readers) {
         loaded.unreadable.push_back(
             {lookup::LookUpName(kind.group, kind.resource), kind.problem, reader});
       }

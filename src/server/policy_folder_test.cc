@@ -479,8 +479,8 @@ spec:
   const LoadedPolicies loaded = folder.Load();
   ASSERT_EQ(loaded.unreadable.size(), 2U);
   EXPECT_EQ(loaded.unreadable[0].what, "ConfigMap shop/limits");
-  EXPECT_EQ(loaded.unreadable[0].reader, "ClusterPolicy one");
-  EXPECT_EQ(loaded.unreadable[1].reader, "ClusterPolicy two");
+  EXPECT_EQ(loaded.unreadable[0].reader.ToString(), "ClusterPolicy one");
+  EXPECT_EQ(loaded.unreadable[1].reader.ToString(), "ClusterPolicy two");
   Write(
       "limits.yaml",
       "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: limits, namespace: shop}\ndata: {a: b}\n");

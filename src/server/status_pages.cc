@@ -33,7 +33,7 @@ void AppendPolicies(const Generation& generation, std::string& out) {
     out.append("; ").append(InsteadText(broken)).append("\n");
   }
   for (const lookup::Unreadable& item : generation.unreadable) {
-    out.append(item.what).append(" cannot be read for ").append(item.reader);
+    out.append(item.what).append(" cannot be read for ").append(item.reader.ToString());
     out.append(": ").append(item.why).append("\n");
   }
   for (const std::string& name : generation.idle) {
@@ -86,11 +86,12 @@ void AddKyvernoMetrics(const ServerState& state, telemetry::MetricsText& out) {
 
 }  // namespace
 
-std::string ReadyText(const ServerState& state, const Generation* generation, bool verbose) {
+Readiness ReadinessOf(const ServerState& state, const Generation* generation, bool verbose) {
   const controllers::RegistrationStatus& registration = state.registration;
   const char* why_not = WhyNotReady(state, generation);
-  std::string out = why_not == nullptr ? "ok\n" : why_not;
-  if (!verbose) return out;
+  const bool is_ready = why_not == nullptr;
+  std::string out = is_ready ? "ok\n" : why_not;
+  if (!verbose) return {is_ready, std::move(out)};
   if (state.observation) out += "observing only: no request is denied or changed\n";
   if (registration.is_off) out += "the webhooks are switched off: the emergency stop is on\n";
   if (state.lacks_kyverno_config) out += "the ConfigMap of --kyverno-config is missing\n";
@@ -100,8 +101,9 @@ std::string ReadyText(const ServerState& state, const Generation* generation, bo
   if (generation != nullptr) AppendPolicies(*generation, out);
   if (state.background != nullptr) out += state.background->Problems();
   AppendKmsKeys(state, out);
-  return out + state.sources.Text() + registration.troubles.Text() + registration.weakened.Text() +
+  out += state.sources.Text() + registration.troubles.Text() + registration.weakened.Text() +
          registration.not_called.Text();
+  return {is_ready, std::move(out)};
 }
 
 std::string MetricsPage(const ServerState& state, const Generation* generation) {

@@ -9,9 +9,13 @@
 
 namespace portcullis::server {
 
-// Returns the body of /readyz, which starts with "ok" if the server is ready. `generation` is null
-// before the first load.
-std::string ReadyText(const ServerState& state, const Generation* generation, bool verbose);
+struct Readiness {
+  bool is_ready = false;
+  std::string page;  // the body of /readyz
+};
+
+// `generation` is null before the first load.
+Readiness ReadinessOf(const ServerState& state, const Generation* generation, bool verbose);
 std::string MetricsPage(const ServerState& state, const Generation* generation);
 
 }  // namespace portcullis::server

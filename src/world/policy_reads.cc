@@ -14,12 +14,8 @@ namespace {
 
 using doc::Value;
 
-std::string NameOfReader(const input::Document& document) {
-  return std::string(document.kind) + " " + std::string(document.name());
-}
-
 // What one policy reads is found at several places of it, one after the other.
-void AddReader(std::vector<std::string>& readers, const std::string& reader) {
+void AddReader(std::vector<Reader>& readers, const Reader& reader) {
   if (readers.empty() || readers.back() != reader) readers.push_back(reader);
 }
 
@@ -32,6 +28,11 @@ ResourceRead KnownOrAny(std::string_view group, std::string_view version,
 }
 
 }  // namespace
+
+bool Reader::IsNamespaced() const {
+  const policy::PolicyKind* type = policy::FindPolicyKind(kind);
+  return type != nullptr && type->namespaced;
+}
 
 std::set<ResourceRead> ResourcesOf(const analysis::Rule& rule) {
   std::set<ResourceRead> out;
@@ -68,7 +69,7 @@ struct PolicyReads::Lookups {
   std::set<std::pair<std::string, std::string>> config_maps;
 };
 
-void PolicyReads::AddLookups(const Lookups& lookups, const std::string& reader) {
+void PolicyReads::AddLookups(const Lookups& lookups, const Reader& reader) {
   for (const ResourceRead& read : lookups.resources) AddReader(resources_[read], reader);
   for (const auto& place : lookups.config_maps) AddReader(config_maps_[place], reader);
 }
@@ -88,24 +89,24 @@ bool PolicyReads::IsParam(std::string_view api_version, std::string_view kind) c
 }
 
 void PolicyReads::AddParam(std::string_view api_version, std::string_view kind,
-                           const input::Document& reader) {
+                           const Reader& reader) {
   param_kinds_.emplace(schema::ParseApiVersion(api_version).group, kind);
   const std::pair<std::string, std::string> key(api_version, kind);
-  AddReader(params_[key], NameOfReader(reader));
-  const policy::PolicyKind* type = policy::FindPolicyKind(reader.kind);
-  if (type == nullptr || !type->namespaced) cluster_params_.insert(key);
+  AddReader(params_[key], reader);
+  if (!reader.IsNamespaced()) cluster_params_.insert(key);
 }
 
 void PolicyReads::AddPolicy(const input::Document& document, const policy::LoadReport& report,
                             const engine::SetDocument* compiled) {
+  const Reader reader{std::string(document.kind), std::string(document.name())};
   for (const policy::LoadReport::Param& param : report.params) {
-    AddParam(param.api_version, param.kind, document);
+    AddParam(param.api_version, param.kind, reader);
     any_param_ = any_param_ || param.name.empty();
     param_names_.emplace(param.name);
   }
   if (const Value* kind = doc::LookupKeys(document.root, {"spec", "paramKind"});
       kind != nullptr && kind->is_map()) {
-    AddParam(kind->StringAt("apiVersion"), kind->StringAt("kind"), document);
+    AddParam(kind->StringAt("apiVersion"), kind->StringAt("kind"), reader);
   }
   if (const Value* ref = doc::LookupKeys(document.root, {"spec", "paramRef"});
       ref != nullptr && ref->is_map()) {
@@ -117,15 +118,14 @@ void PolicyReads::AddPolicy(const input::Document& document, const policy::LoadR
   if (!report.looks_up_objects) return;
   looks_up_objects_ = true;
   const auto analyse = [&] { return Lookups(document.root); };
-  AddLookups(compiled == nullptr ? analyse() : compiled->Derived<Lookups>(analyse),
-             NameOfReader(document));
+  AddLookups(compiled == nullptr ? analyse() : compiled->Derived<Lookups>(analyse), reader);
 }
 
 void PolicyReads::AddGlobalEntry(const Value& entry) {
   const Value* metadata = doc::Member(entry, "metadata");
   const std::string name(metadata == nullptr ? std::string_view() : metadata->StringAt("name"));
   global_entries_.push_back(entry);
-  AddLookups(Lookups(entry), "GlobalContextEntry " + name);
+  AddLookups(Lookups(entry), {"GlobalContextEntry", name});
 }
 
 }  // namespace portcullis::world

@@ -37,6 +37,19 @@ struct ResourceRead {
 
 std::set<ResourceRead> ResourcesOf(const analysis::Rule& rule);
 
+// A policy or GlobalContextEntry that reads objects. Policies of several namespaces can share one
+// kind and name.
+struct Reader {
+  std::string kind;
+  std::string name;
+  auto operator<=>(const Reader&) const = default;
+
+  // Returns true for a policy that lives in a namespace, and so may have been written by a tenant.
+  bool IsNamespaced() const;
+  // Returns a text such as "ClusterPolicy team-labels".
+  std::string ToString() const { return kind + " " + name; }
+};
+
 class PolicyReads {
  public:
   // A document that was compiled without errors, with what its family said of it.
@@ -57,9 +70,9 @@ class PolicyReads {
     return any_param_ || param_names_.contains(name);
   }
 
-  // Each with all that read it: "ClusterPolicy team-labels".
+  // Each with all that read it.
   template <typename Key>
-  using Readers = std::map<Key, std::vector<std::string>>;
+  using Readers = std::map<Key, std::vector<Reader>>;
   // By apiVersion and kind.
   const Readers<std::pair<std::string, std::string>>& params() const { return params_; }
   // Whether a policy for the whole cluster names this kind of parameters, and not only those that
@@ -74,8 +87,8 @@ class PolicyReads {
  private:
   struct Lookups;
 
-  void AddParam(std::string_view api_version, std::string_view kind, const input::Document& reader);
-  void AddLookups(const Lookups& lookups, const std::string& reader);
+  void AddParam(std::string_view api_version, std::string_view kind, const Reader& reader);
+  void AddLookups(const Lookups& lookups, const Reader& reader);
 
   // Few runs meet a Secret, so the accounts of these policies wait for uses_secrets().
   mutable std::vector<doc::Value> unasked_;
