@@ -5,7 +5,7 @@ import subprocess
 import sys
 
 BASELINE = "02745bea575c842778da9142fd40ff2db52954bf"
-LAST_RELEASE = "08a60ba9a7b80d1ce2653e071eea22d2851a195a"
+LAST_RELEASE = "2dc71baf61a680cf29804218b1ed3f929f463b60"
 DATA = ("tests/data/", "fuzz/regressions/")
 GENERATED = {"src/schema/k8s_table.cc", "src/schema/version_table.cc"}
 
