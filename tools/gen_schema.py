@@ -86,13 +86,13 @@ class Generator:
         return self.interned[text]
 
     def node(self, kind, list_type="kNone", flags=0, type_id=0, fields=(0, 0), element=None,
-             keys=(0, 0), merge_key="", type_name="", form=""):
-        return "{NodeKind::k%s, ListType::%s, %d, %d, %d, %d, Origin::kBuiltin, %s, %s, %s, %s, %s, %s}" % (
+             keys=(0, 0), type_name="", form=""):
+        return "{NodeKind::k%s, ListType::%s, %d, %d, %d, %d, Origin::kBuiltin, %s, %s, %s, %s, %s}" % (
             kind, list_type, flags, type_id, fields[1], keys[1],
             "kFields + %d" % fields[0] if fields[1] else "nullptr",
             "kNodes + %d" % element if element is not None else "nullptr",
             "kKeys + %d" % keys[0] if keys[1] else "nullptr",
-            quote(merge_key), quote(type_name), quote(form))
+            quote(type_name), quote(form))
 
     def key_run(self, keys):
         keys = tuple(keys)
@@ -155,8 +155,6 @@ class Generator:
             flags |= 2
         if prop.get("nullable"):
             flags |= 1
-        strategy = prop.get("x-kubernetes-patch-strategy", "").split(",")
-        flags |= ("merge" in strategy) << 4 | ("retainKeys" in strategy) << 5 | ("replace" in strategy) << 6
         ref = prop.get("$ref") or (prop.get("allOf") or [{}])[0].get("$ref")
         if ref:
             name = ref.removeprefix(REF_PREFIX)
@@ -169,8 +167,7 @@ class Generator:
             return self.intern(self.node(
                 "List", LIST_TYPES[prop.get("x-kubernetes-list-type")], flags,
                 element=self.property_node(prop["items"]),
-                keys=self.key_run(prop.get("x-kubernetes-list-map-keys", [])),
-                merge_key=prop.get("x-kubernetes-patch-merge-key", "")))
+                keys=self.key_run(prop.get("x-kubernetes-list-map-keys", []))))
         if kind == "object":
             if core and prop.get("additionalProperties", {}).get("$ref", "").endswith(".Quantity"):
                 flags |= 128

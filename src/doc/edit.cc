@@ -14,7 +14,7 @@ bool KeysEqual(const Value& a, const Value& b) {
   return a.bits() == b.bits();
 }
 
-enum class Action { kSet, kRemove, kInsert };
+enum class Action { kSet, kRemove };
 
 base::Error NoPath(PathView path, std::size_t steps, base::ErrorCode code, std::string message) {
   return {code, std::move(message), RenderPath(path.first(steps))};
@@ -41,24 +41,17 @@ base::Result<Value> ApplyLast(base::Arena& arena, const Value& parent, PathView 
       return NoPath(path, path.size(), base::ErrorCode::kNotFound, "the list has no such item");
     }
     if (action == Action::kRemove) return WithoutItem(arena, parent, at);
-    if (action == Action::kSet && at < parent.size()) return WithItem(arena, parent, at, value);
+    if (at < parent.size()) return WithItem(arena, parent, at, value);
     return WithInserted(arena, parent, at, value);
   }
   if (!parent.is_map()) {
     return NoPath(path, path.size(), base::ErrorCode::kInvalid, "the parent is not a map");
   }
-  switch (action) {
-    case Action::kSet:
-      return WithEntry(arena, parent, step.key, value);
-    case Action::kRemove:
-      if (parent.Find(step.key) == nullptr) {
-        return NoPath(path, path.size(), base::ErrorCode::kNotFound, "the map has no such key");
-      }
-      return WithoutEntry(arena, parent, step.key);
-    case Action::kInsert:
-      break;
+  if (action == Action::kSet) return WithEntry(arena, parent, step.key, value);
+  if (parent.Find(step.key) == nullptr) {
+    return NoPath(path, path.size(), base::ErrorCode::kNotFound, "the map has no such key");
   }
-  return NoPath(path, path.size(), base::ErrorCode::kInvalid, "only list items can be inserted");
+  return WithoutEntry(arena, parent, step.key);
 }
 
 base::Result<Value> Edit(base::Arena& arena, const Value& root, PathView path, Action action,
@@ -222,11 +215,6 @@ base::Result<Value> SetAt(base::Arena& arena, const Value& root, PathView path, 
 
 base::Result<Value> RemoveAt(base::Arena& arena, const Value& root, PathView path) {
   return Edit(arena, root, path, Action::kRemove, Value(), false);
-}
-
-base::Result<Value> InsertAt(base::Arena& arena, const Value& root, PathView path,
-                             const Value& value) {
-  return Edit(arena, root, path, Action::kInsert, value, false);
 }
 
 Value DeepCopy(base::Arena& arena, const Value& value) {

@@ -96,9 +96,6 @@ base::Result<Value> SetAt(base::Arena& arena, const Value& root, PathView path, 
                           const SetOptions& options = {});
 // Removes a map member or a list item; the target must exist.
 base::Result<Value> RemoveAt(base::Arena& arena, const Value& root, PathView path);
-// Inserts before a list item (the last step is an index <= size).
-base::Result<Value> InsertAt(base::Arena& arena, const Value& root, PathView path,
-                             const Value& value);
 
 // A deep copy of a document whose strings and containers all live in `arena`.
 Value DeepCopy(base::Arena& arena, const Value& value);

@@ -51,10 +51,6 @@ class EditTest : public testing::Test {
     const auto r = RemoveAt(arena_, root_, ParsePath(path).value());
     return r.ok() ? Show(*r) : "error at " + r.error().path;
   }
-  std::string Insert(std::string_view path) {
-    const auto r = InsertAt(arena_, root_, ParsePath(path).value(), Value::Int(9));
-    return r.ok() ? Show(*r) : "error at " + r.error().path;
-  }
 };
 
 TEST_F(EditTest, Set) {
@@ -70,15 +66,12 @@ TEST_F(EditTest, Set) {
   EXPECT_EQ(Show(root_), "{a:1,b:{c:[10,20]}}");
 }
 
-TEST_F(EditTest, RemoveAndInsert) {
+TEST_F(EditTest, Remove) {
   EXPECT_EQ(Remove("a"), "{b:{c:[10,20]}}");
   EXPECT_EQ(Remove("b.c[0]"), "{a:1,b:{c:[20]}}");
   EXPECT_EQ(Remove("b.c[2]"), "error at b.c[2]");
   EXPECT_EQ(Remove("b.z"), "error at b.z");
   EXPECT_EQ(Remove(""), "error at ");
-  EXPECT_EQ(Insert("b.c[0]"), "{a:1,b:{c:[9,10,20]}}");
-  EXPECT_EQ(Insert("b.c[2]"), "{a:1,b:{c:[10,20,9]}}");
-  EXPECT_EQ(Insert("b.c[3]"), "error at b.c[3]");
 }
 
 TEST_F(EditTest, SharesUntouchedSubtrees) {

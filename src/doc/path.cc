@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/strings.h"
 #include "base/text.h"
 
 namespace portcullis::doc {
@@ -10,8 +11,7 @@ namespace {
 
 bool IsPlainKey(std::string_view key) {
   return !key.empty() && std::all_of(key.begin(), key.end(), [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
-           c == '-' || c == '$';
+    return base::IsWordCharacter(c) || c == '-' || c == '$';
   });
 }
 
@@ -163,12 +163,6 @@ std::string EscapePointerToken(std::string_view token) {
       out += c;
     }
   }
-  return out;
-}
-
-std::string RenderPointer(std::span<const std::string> tokens) {
-  std::string out;
-  for (const std::string& token : tokens) out += '/' + EscapePointerToken(token);
   return out;
 }
 

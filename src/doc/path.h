@@ -65,7 +65,6 @@ const Value* LookupKeys(const Value& root, std::initializer_list<std::string_vie
 // JSON pointers. The empty text is the root; any other must start with `/`; `~0` and `~1` stand
 // for `~` and `/`, another `~` is kept.
 base::Result<std::vector<std::string>> ParsePointer(std::string_view text);
-std::string RenderPointer(std::span<const std::string> tokens);
 std::string EscapePointerToken(std::string_view token);
 // The value at the pointer; list tokens are decimal numbers without leading zeros.
 const Value* LookupPointer(const Value& root, std::span<const std::string> tokens);

@@ -32,11 +32,11 @@ TEST(Path, RenderAndParse) {
   }
 }
 
-TEST(Pointer, ParseAndRender) {
+TEST(Pointer, ParseAndEscape) {
   const auto tokens = ParsePointer("/a~1b/m~0n/0/~x/");
   ASSERT_TRUE(tokens.ok());
   EXPECT_EQ(*tokens, (std::vector<std::string>{"a/b", "m~n", "0", "~x", ""}));
-  EXPECT_EQ(RenderPointer(*tokens), "/a~1b/m~0n/0/~0x/");
+  EXPECT_EQ(EscapePointerToken("a/b~"), "a~1b~0");
   EXPECT_TRUE(ParsePointer("").value().empty());
   EXPECT_FALSE(ParsePointer("a").ok());
 }

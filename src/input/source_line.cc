@@ -149,36 +149,4 @@ SourceLine LineOfMember(const Document& document, std::string_view path) {
   return out;
 }
 
-SourceLine LineAt(const doc::SourceText& source, doc::TextPosition at, std::size_t length) {
-  SourceLine out;
-  const std::string_view text = source.text();
-  if (at.line < source.first_line()) return out;
-  std::size_t begin = 0;
-  for (std::uint32_t line = source.first_line(); line < at.line; ++line) {
-    const std::size_t end = text.find_first_of(kLineEnds, begin);
-    if (end == std::string_view::npos) return out;
-    begin = end + (text.substr(end).starts_with("\r\n") ? 2 : 1);
-  }
-  // On the first line the text may begin behind other text.
-  const std::uint32_t first_column = source.At(begin).column;
-  const auto forward = [&](std::size_t from, std::size_t characters) {
-    while (characters != 0 && from < text.size() &&
-           kLineEnds.find(text[from]) == std::string_view::npos) {
-      for (++from; from < text.size() && IsContinuation(text[from]);) ++from;
-      --characters;
-    }
-    return from;
-  };
-  const std::size_t mark = forward(begin, at.column > first_column ? at.column - first_column : 0);
-  const std::size_t end = forward(mark, std::min(length, kAround));
-  const Range line = LineAround(text, mark, &out);
-  begin = line.begin;
-  while (begin < mark && (text[begin] == ' ' || text[begin] == '\t')) ++begin;
-  out.line = at.line;
-  out.before = Cut(text, begin, mark);
-  out.key = Cut(text, mark, end);
-  out.after = Cut(text, end, std::max(line.end, end));
-  return out;
-}
-
 }  // namespace portcullis::input

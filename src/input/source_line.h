@@ -39,10 +39,6 @@ struct SourceLine {
 // that stands on the same line is part of it.
 SourceLine LineOfMember(const Document& document, std::string_view path);
 
-// The line of `source` that holds the place `at` (as in its file), with `length` characters from
-// there as the key: for messages about a character in an expression. Reads the text up to the line.
-SourceLine LineAt(const doc::SourceText& source, doc::TextPosition at, std::size_t length = 1);
-
 }  // namespace portcullis::input
 
 #endif  // PORTCULLIS_INPUT_SOURCE_LINE_H_

@@ -55,14 +55,5 @@ TEST(SourceLineTest, LongLinesAreCut) {
   EXPECT_TRUE(line.ends_with("x...")) << line;
 }
 
-TEST(SourceLineTest, PlacesOfCharacters) {
-  const doc::SourceText source("a: 1\r\n  b: \xC3\xA4 == c\n", 7);
-  const SourceLine line = LineAt(source, {8, 8}, 2);
-  EXPECT_EQ(line.line, 8U);
-  EXPECT_EQ(line.before + "|" + line.key + "|" + line.after, "b: \xC3\xA4 |==| c");
-  EXPECT_TRUE(LineAt(source, {12, 1}).empty());
-  EXPECT_TRUE(LineAt(source, {1, 1}).empty());
-}
-
 }  // namespace
 }  // namespace portcullis::input

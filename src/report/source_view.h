@@ -6,8 +6,7 @@
 //      21 | image: registry.example.com/shop/cart:latest
 //         | ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^ spec.containers[0].image
 //
-//   PrintText(ShowSource(input::LineAt(source, at, 4), {.label = "no such function"},
-//   style), stdout);
+//   PrintText(ShowSource(input::LineOfMember(document, path), {.label = path}, style), stdout);
 //
 // Of a line that is too long there is the part around the carets. Texts are made printable. Pure,
 // thread-safe.

@@ -78,15 +78,12 @@ struct Field {
 struct Schema {
   // Flags
   static constexpr std::uint16_t kNullable = 1;
-  static constexpr std::uint16_t kAtomicMap = 2;         // map or object replaced as a whole
-  static constexpr std::uint16_t kPreserveUnknown = 4;   // x-kubernetes-preserve-unknown-fields
-  static constexpr std::uint16_t kEmbedded = 8;          // x-kubernetes-embedded-resource
-  static constexpr std::uint16_t kPatchMerge = 16;       // patch strategy merge
-  static constexpr std::uint16_t kPatchRetainKeys = 32;  // patch strategy retainKeys
-  static constexpr std::uint16_t kPatchReplace = 64;     // patch strategy replace
-  static constexpr std::uint16_t kWholeMilli = 128;      // quantities are rounded up to thousandths
-  static constexpr std::uint16_t kHasRules = 256;        // x-kubernetes-validations, here or below
-  static constexpr std::uint16_t kUntyped = 512;         // the CRD gives no `type`
+  static constexpr std::uint16_t kAtomicMap = 2;        // map or object replaced as a whole
+  static constexpr std::uint16_t kPreserveUnknown = 4;  // x-kubernetes-preserve-unknown-fields
+  static constexpr std::uint16_t kEmbedded = 8;         // x-kubernetes-embedded-resource
+  static constexpr std::uint16_t kWholeMilli = 128;     // quantities are rounded up to thousandths
+  static constexpr std::uint16_t kHasRules = 256;       // x-kubernetes-validations, here or below
+  static constexpr std::uint16_t kUntyped = 512;        // the CRD gives no `type`
 
   NodeKind kind = NodeKind::kAny;
   ListType list_type = ListType::kNone;
@@ -98,7 +95,6 @@ struct Schema {
   const Field* field_data = nullptr;  // ordered by length, then bytes
   const Schema* element = nullptr;    // list item, map value
   const std::string_view* key_data = nullptr;
-  std::string_view merge_key;  // patch merge key of strategic merge
   std::string_view
       type_name;            // OpenAPI name, e.g. "io.k8s.api.core.v1.Pod"; empty for inline types
   std::string_view format;  // OpenAPI format, e.g. "int32"

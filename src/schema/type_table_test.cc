@@ -51,7 +51,6 @@ TEST(BuiltinTable, ListsAndMapsSayHowTheyMerge) {
   EXPECT_EQ(ports->list_type, ListType::kMap);
   ASSERT_EQ(ports->keys().size(), 2U);
   EXPECT_EQ(ports->keys()[0], "containerPort");
-  EXPECT_EQ(ports->merge_key, "containerPort");
   EXPECT_FALSE(ports->atomic());
   EXPECT_TRUE(container->FindField("args")->schema->atomic());
   EXPECT_TRUE(FindBuiltinType("io.k8s.api.core.v1.SecretKeySelector")->atomic());
