@@ -1,13 +1,12 @@
 #include "kube/config.h"
 
-#include <cctype>
 #include <cstdlib>
 #include <filesystem>
-#include <sstream>
 #include <utility>
 
 #include "base/arena.h"
 #include "base/small_file.h"
+#include "base/strings.h"
 #include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/path.h"
@@ -17,6 +16,7 @@
 #include "go/url.h"
 #include "kube/kubeconfig_file.h"
 #include "kube/oidc_login.h"
+#include "transport/trust_store.h"
 
 namespace portcullis::kube {
 namespace {
@@ -47,41 +47,15 @@ struct Entry {
   }
 };
 
-// The authorities that the system trusts, for clusters that name none.
-base::Result<std::string> SystemAuthorities() {
-  std::string out;
-  const char* chosen = std::getenv("SSL_CERT_FILE");
-  for (const char* path :
-       {chosen, "/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt",
-        "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem"}) {
-    if (path != nullptr && out.empty()) out = base::ReadSmallFile(path).value_or("");
-  }
-  const char* listed = std::getenv("SSL_CERT_DIR");
-  std::istringstream directories(listed == nullptr ? "" : listed);
-  for (std::string directory; std::getline(directories, directory, ':');) {
-    std::error_code error;
-    for (std::filesystem::directory_iterator file(directory, error), end; !error && file != end;
-         file.increment(error)) {
-      const std::string text = base::ReadSmallFile(file->path().string()).value_or("");
-      if (text.find("-----BEGIN CERTIFICATE-----") != std::string::npos)
-        out.append("\n").append(text);
-    }
-  }
-  if (!out.empty()) return out;
-  return ConfigError("the cluster names no certificate-authority, and the system has none");
-}
-
 // Percent-encodes what a header's name cannot hold.
 std::string HeaderName(std::string_view text) {
   constexpr std::string_view kMarks = "!#$&'*+-.^_`|~";
-  constexpr std::string_view kDigits = "0123456789ABCDEF";
   std::string out;
   for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if ((byte < 128 && std::isalnum(byte) != 0) || kMarks.find(c) != kMarks.npos) {
+    if (base::IsAlnum(c) || kMarks.find(c) != kMarks.npos) {
       out += c;
     } else {
-      out.append({'%', kDigits[byte / 16], kDigits[byte % 16]});
+      base::AppendPercentEscape(out, c);
     }
   }
   return out;
@@ -217,7 +191,11 @@ base::Result<ApiServer> ReadContext(const Entry& cluster, const Entry& user,
       return ConfigError(cluster.path +
                          ": insecure-skip-tls-verify cannot be used with a certificate-authority");
   } else if (authorities.empty()) {
-    PC_ASSIGN(authorities, cluster.Named(SystemAuthorities()));
+    authorities = transport::SystemCasAsPem();
+    if (authorities.empty()) {
+      return ConfigError(cluster.path +
+                         ": the cluster names no certificate-authority, and the system has none");
+    }
   }
   const Entry& source = user.path.empty() ? cluster : user;
   PC_TRY(source.Named(ReadLogin(user, info, std::move(authorities), attendance, out)));

@@ -1,30 +1,81 @@
 #include "transport/trust_store.h"
 
+#include <openssl/buffer.h>
 #include <openssl/err.h>
+#include <openssl/pem.h>
 #include <openssl/ssl.h>
+#include <unistd.h>
 
 #include <cstdlib>
 #include <filesystem>
+#include <set>
 #include <utility>
 
 #include "base/small_file.h"
+#include "base/strings.h"
+#include "functions/certificate.h"
+#include "functions/der.h"
 #include "transport/tls.h"
 
 namespace portcullis::transport {
 namespace {
 
-// Returns true if the directory has certificates named by their hash, as `openssl rehash` makes
-// them.
-bool IsHashedDirectory(const char* path) {
-  std::error_code error;
-  for (std::filesystem::directory_iterator file(path, error), end; file != end;
-       file.increment(error)) {
-    if (file->path().extension() == ".0") return true;
+namespace fs = std::filesystem;
+
+// Returns the value of an environment variable. As in Go, an empty value counts as unset.
+std::string Setting(const char* name, const char* otherwise = "") {
+  const char* value = std::getenv(name);
+  return value == nullptr || *value == 0 ? otherwise : value;
+}
+
+// Returns the path of the distribution's bundle of CAs, or "" if there is none.
+std::string DefaultBundle() {
+  for (const char* path :
+       {"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt",
+        "/etc/ssl/ca-bundle.pem", "/etc/pki/tls/cacert.pem",
+        "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", "/etc/ssl/cert.pem"}) {
+    if (::access(path, R_OK) == 0) return path;
   }
-  return false;
+  return "";
+}
+
+// Returns the files that may hold the system's CAs.
+std::set<fs::path> SystemCaFiles() {
+  std::set<fs::path> files = {Setting("SSL_CERT_FILE", DefaultBundle().c_str())};
+  const std::string directories = Setting("SSL_CERT_DIR", "/etc/ssl/certs:/etc/pki/tls/certs");
+  for (const std::string_view directory : base::SplitNonEmpty(directories, ':')) {
+    std::error_code error;
+    for (fs::directory_iterator file(directory, error), end; !error && file != end;
+         file.increment(error)) {
+      if (std::error_code ignored; file->is_regular_file(ignored)) files.insert(file->path());
+    }
+  }
+  return files;
 }
 
 }  // namespace
+
+std::string SystemCasAsPem() {
+  const std::unique_ptr<BIO, decltype(&BIO_free)> out(BIO_new(BIO_s_mem()), BIO_free);
+  std::set<std::string> seen;
+  for (const fs::path& file : SystemCaFiles()) {
+    const std::string text = base::ReadSmallFile(file).value_or("");
+    std::string_view rest = text;
+    while (const auto block = functions::DecodePem(rest, &rest)) {
+      const std::string& der = block->bytes;
+      if (block->type != "CERTIFICATE" || !seen.insert(der).second ||
+          !functions::ParseCertificate(der).ok()) {
+        continue;
+      }
+      PEM_write_bio(out.get(), "CERTIFICATE", "",
+                    reinterpret_cast<const unsigned char*>(der.data()),
+                    static_cast<long>(der.size()));
+    }
+  }
+  BUF_MEM* pem = nullptr;
+  BIO_get_mem_ptr(out.get(), &pem);
+  return pem == nullptr || pem->length == 0 ? "" : std::string(pem->data, pem->length);
+}
 
 base::Result<std::shared_ptr<TrustStore>> TrustStore::Create(
     const std::vector<std::string>& files) {
@@ -36,8 +87,7 @@ base::Result<std::shared_ptr<TrustStore>> TrustStore::Create(
 }
 
 std::string TrustStore::FileVersions() const {
-  const char* bundle = std::getenv("SSL_CERT_FILE");
-  std::string out = base::FileVersion(bundle == nullptr ? "" : bundle);
+  std::string out = base::FileVersion(Setting("SSL_CERT_FILE"));
   for (const std::string& file : files_) out.append(",").append(base::FileVersion(file));
   return out;
 }
@@ -58,18 +108,23 @@ base::Result<void> TrustStore::LoadFiles() {
 }
 
 void TrustStore::AddSystemCas() {
-  X509_STORE* store = store_.get();
-  if (const char* file = std::getenv("SSL_CERT_FILE")) X509_STORE_load_file(store, file);
-  if (const char* directory = std::getenv("SSL_CERT_DIR")) X509_STORE_load_path(store, directory);
-  // A hashed directory is preferred, because OpenSSL reads it on demand, but reads a bundle all at
-  // once.
-  if (IsHashedDirectory("/etc/ssl/certs")) {
-    X509_STORE_load_path(store, "/etc/ssl/certs");
-  } else {
-    for (const char* bundle : {"/etc/ssl/certs/ca-certificates.crt",
-                               "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/cert.pem"}) {
-      if (X509_STORE_load_file(store, bundle) == 1) break;
+  const std::set<fs::path> files = SystemCaFiles();
+  const fs::path chosen = Setting("SSL_CERT_FILE");
+  // OpenSSL reads a directory on demand if `openssl rehash` has made links named HASH.0 in it.
+  // Parsing its CAs now would be slow, so its links and the distribution's bundle are skipped.
+  std::set<fs::path> hashed;
+  for (const fs::path& file : files) {
+    if (file.extension() == ".0" && file.stem().native().size() == 8 && file != chosen &&
+        hashed.insert(file.parent_path()).second) {
+      X509_STORE_load_path(store_.get(), file.parent_path().c_str());
     }
+  }
+  const fs::path bundle = DefaultBundle();
+  for (const fs::path& file : files) {
+    std::error_code error;
+    const bool is_read_on_demand = file != chosen && hashed.contains(file.parent_path()) &&
+                                   (file == bundle || fs::is_symlink(file, error));
+    if (!is_read_on_demand) X509_STORE_load_file(store_.get(), file.c_str());
   }
   ERR_clear_error();
 }

@@ -4,6 +4,9 @@
 // Holds the CAs that outgoing connections trust. Parsing a CA bundle costs far more than a
 // handshake, so connections share one store, which is rebuilt when one of its files changes. The
 // class is thread-safe.
+//
+// The system's CAs are found as Go finds them, in one bundle and in the files of some directories.
+// SSL_CERT_FILE replaces the default bundle, and SSL_CERT_DIR replaces the default directories.
 
 #include <memory>
 #include <mutex>
@@ -16,10 +19,12 @@ struct x509_store_st;
 
 namespace portcullis::transport {
 
+// Returns the system's CAs as PEM text, each of them once, or "" if there is none.
+std::string SystemCasAsPem();
+
 class TrustStore {
  public:
-  // Creates a store with the system's CAs, those of SSL_CERT_FILE and SSL_CERT_DIR, and those in
-  // the PEM `files`.
+  // Creates a store with the system's CAs and those in the PEM `files`.
   static base::Result<std::shared_ptr<TrustStore>> Create(const std::vector<std::string>& files);
 
   // Makes an OpenSSL SSL_CTX verify servers against this store.
