@@ -419,11 +419,8 @@ class CelReader {
 }  // namespace
 
 Flow Tracker::Cel(std::string_view text) {
-  cel::ParserOptions options;
-  options.two_variable_macros = options.sort_by_macro = options.bind_macro = true;
   cel::Ast ast;
-  cel::Issues issues;
-  if (!cel::Parse(text, options, ast, issues)) {
+  if (!cel::ParseAny(text, ast)) {
     rule.has_unknown_reads = true;
     return {};
   }

@@ -52,16 +52,6 @@ std::size_t TokenIndex(const std::vector<cel::Token>& tokens, std::uint32_t at) 
 
 namespace {
 
-// All syntax that some environment has: what an environment lacks, compiling the policy reports.
-cel::ParserOptions AllSyntax() {
-  cel::ParserOptions options;
-  options.two_variable_macros = true;
-  options.sort_by_macro = true;
-  options.bind_macro = true;
-  options.math_macros = true;
-  return options;
-}
-
 // Can it be followed by `.field` as it stands?
 bool IsPlainOperand(const cel::Expr& node) {
   switch (node.kind) {
@@ -102,8 +92,7 @@ Moved Mover::Rewrite(std::string_view text, Alias* alias) {
     return moved;
   }
   cel::Ast ast;
-  cel::Issues issues;
-  if (!cel::Parse(text, AllSyntax(), ast, issues)) {
+  if (!cel::ParseAny(text, ast)) {
     moved.reason = "it is not a CEL expression";
     return moved;
   }

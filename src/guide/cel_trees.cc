@@ -21,11 +21,7 @@ std::string WithoutLineBreaks(std::string_view text) {
 }  // namespace
 
 bool ParseAnyCel(std::string_view source, cel::Ast& ast) {
-  cel::ParserOptions options;
-  options.two_variable_macros = options.sort_by_macro = options.bind_macro = true;
-  options.math_macros = options.or_value_compat_macro = true;
-  cel::Issues issues;
-  return cel::Parse(source, options, ast, issues);
+  return cel::ParseAny(source, ast, cel::Macros::kKyverno);
 }
 
 std::optional<std::string_view> TextOfNode(const cel::Ast& ast, cel::ExprId id) {

@@ -22,14 +22,6 @@ using Kind = Demand::Kind;
 
 constexpr std::size_t kMostConstants = 8;  // in one list
 
-bool ParseExpression(std::string_view expression, cel::Ast& ast) {
-  cel::ParserOptions options;
-  options.two_variable_macros = options.sort_by_macro = options.bind_macro = true;
-  options.math_macros = true;
-  cel::Issues issues;
-  return cel::Parse(expression, options, ast, issues);
-}
-
 // The names whose values come from `oldObject`, such as `c` and `variables.before`.
 using OldNames = std::set<std::string, std::less<>>;
 
@@ -61,7 +53,7 @@ OldNames OldNamesOf(std::span<const doc::Value> variables) {
   OldNames names = {"oldObject", "request.oldObject"};
   for (const doc::Value& variable : variables) {
     cel::Ast ast;
-    if (ParseExpression(variable.StringAt("expression"), ast) &&
+    if (cel::ParseAny(variable.StringAt("expression"), ast) &&
         IsFromOldObject(ast, ast.root, names))
       names.insert("variables." + std::string(variable.StringAt("name")));
   }
@@ -382,7 +374,7 @@ const std::vector<Demand>& Remedies::DemandsOn(std::string_view member, std::str
   const auto [at, is_new] = known_.try_emplace(
       {std::string(expression), std::string(member), variables.data(), is_deletion});
   if (!is_new) return at->second;
-  if (cel::Ast ast; ParseExpression(expression, ast)) {
+  if (cel::Ast ast; cel::ParseAny(expression, ast)) {
     at->second = DemandFinder(ast, member, is_deletion ? OldNames() : OldNamesOf(variables)).Find();
   }
   return at->second;

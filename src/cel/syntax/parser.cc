@@ -142,4 +142,12 @@ bool Parse(std::string_view source, const ParserOptions& options, Ast& ast, Issu
   return found.empty();
 }
 
+bool ParseAny(std::string_view source, Ast& ast, Macros macros) {
+  ParserOptions options;
+  options.two_variable_macros = options.sort_by_macro = options.bind_macro = true;
+  options.math_macros = options.or_value_compat_macro = macros == Macros::kKyverno;
+  Issues issues;
+  return Parse(source, options, ast, issues);
+}
+
 }  // namespace portcullis::cel

@@ -66,6 +66,16 @@ struct ParserOptions {
 // anything is wrong; `ast` is then unspecified.
 bool Parse(std::string_view source, const ParserOptions& options, Ast& ast, Issues& issues);
 
+// The macros that ParseAny expands. A macro that is not expanded stays an ordinary call.
+enum class Macros : std::uint8_t {
+  kBinding,  // every macro that declares a variable, such as `all`, `sortBy` and `cel.bind`
+  kKyverno,  // also `math.least`, `math.greatest` and Kyverno's `orValue`
+};
+
+// Parses an expression of any environment, for code that analyses it without running it. Returns
+// false if the expression has a syntax error.
+bool ParseAny(std::string_view source, Ast& ast, Macros macros = Macros::kBinding);
+
 }  // namespace portcullis::cel
 
 #endif  // PORTCULLIS_CEL_SYNTAX_PARSER_H_

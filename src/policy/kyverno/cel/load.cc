@@ -215,11 +215,7 @@ constexpr std::string_view kHttp = "http";
 bool NamesHttp(std::string_view source) {
   if (source.find(kHttp) == std::string_view::npos) return false;
   cel::Ast ast;
-  cel::Issues issues;
-  cel::ParserOptions options;
-  options.bind_macro = true;
-  options.two_variable_macros = true;
-  if (!cel::Parse(source, options, ast, issues)) return false;
+  if (!cel::ParseAny(source, ast)) return false;
   for (cel::ExprId id = 1; id < ast.size(); ++id) {
     const cel::Expr& node = ast.node(id);
     if (node.kind == cel::ExprKind::kIdent && node.name == kHttp) return true;
