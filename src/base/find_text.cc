@@ -1,9 +1,8 @@
 #include "base/find_text.h"
 
 #include <algorithm>
-#include <cstdint>
+#include <cstring>
 #include <string>
-#include <vector>
 
 namespace portcullis::base {
 namespace {
@@ -12,26 +11,12 @@ namespace {
 // character, so the standard search is used.
 constexpr std::size_t kShortPart = 256;
 
-// Returns the position of the first `part` in `text`, using the Knuth-Morris-Pratt algorithm.
+// Returns the position of the first `part` in `text`. glibc's memmem takes linear time.
 std::size_t SearchLinearly(std::string_view text, std::string_view part) {
   if (part.size() > text.size()) return std::string_view::npos;
-  // fallback[i] is the length of the match that remains when a mismatch follows the first i + 1
-  // characters of `part`.
-  std::vector<std::uint32_t> fallback(part.size());
-  std::uint32_t matched = 0;
-  const auto advance = [&](char next) {
-    while (matched != 0 && part[matched] != next) matched = fallback[matched - 1];
-    if (part[matched] == next) ++matched;
-    return matched;
-  };
-  for (std::uint32_t i = 1; i < part.size(); ++i) fallback[i] = advance(part[i]);
-  matched = 0;
-  std::size_t end = 0;
-  for (const char next : text) {
-    ++end;
-    if (advance(next) == part.size()) return end - part.size();
-  }
-  return std::string_view::npos;
+  const void* found = ::memmem(text.data(), text.size(), part.data(), part.size());
+  if (found == nullptr) return std::string_view::npos;
+  return static_cast<std::size_t>(static_cast<const char*>(found) - text.data());
 }
 
 }  // namespace

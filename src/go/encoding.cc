@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <limits>
 
+#include "absl/strings/escaping.h"
 #include "go/base64_size.h"
 
 namespace portcullis::go {
@@ -30,10 +31,6 @@ constexpr Table kUrlTable = MakeTable(kUrlAlphabet);
 
 bool IsUrl(Base64 kind) { return kind == Base64::kUrl || kind == Base64::kRawUrl; }
 bool IsPadded(Base64 kind) { return kind == Base64::kStd || kind == Base64::kUrl; }
-
-std::uint32_t Byte(std::string_view text, std::size_t i) {
-  return static_cast<unsigned char>(text[i]);
-}
 
 base::Error Illegal(std::size_t at) {
   return base::Error(base::ErrorCode::kInvalid,
@@ -61,29 +58,12 @@ std::size_t PaddingFault(std::string_view text, std::size_t i, int have) {
 }  // namespace
 
 std::string Base64Encode(std::string_view bytes, Base64 kind) {
-  std::string out;
-  AppendBase64(out, bytes, kind);
+  const absl::string_view input(bytes.data(), bytes.size());
+  std::string out = IsUrl(kind) ? absl::WebSafeBase64Escape(input) : absl::Base64Escape(input);
+  // Abseil pads only the standard alphabet.
+  if (kind == Base64::kRawStd) out.erase(out.find_last_not_of('=') + 1);
+  if (kind == Base64::kUrl) out.resize((out.size() + 3) / 4 * 4, '=');
   return out;
-}
-
-void AppendBase64(std::string& out, std::string_view bytes, Base64 kind) {
-  const char* alphabet = IsUrl(kind) ? kUrlAlphabet : kStdAlphabet;
-  out.reserve(out.size() + (bytes.size() + 2) / 3 * 4);
-  std::size_t i = 0;
-  for (; i + 3 <= bytes.size(); i += 3) {
-    const std::uint32_t v = Byte(bytes, i) << 16 | Byte(bytes, i + 1) << 8 | Byte(bytes, i + 2);
-    out += alphabet[v >> 18];
-    out += alphabet[(v >> 12) & 63];
-    out += alphabet[(v >> 6) & 63];
-    out += alphabet[v & 63];
-  }
-  const std::size_t left = bytes.size() - i;
-  if (left == 0) return;
-  const std::uint32_t v = Byte(bytes, i) << 16 | (left == 2 ? Byte(bytes, i + 1) << 8 : 0);
-  out += alphabet[v >> 18];
-  out += alphabet[(v >> 12) & 63];
-  if (left == 2) out += alphabet[(v >> 6) & 63];
-  if (IsPadded(kind)) out.append(3 - left, '=');
 }
 
 base::Result<std::string> Base64Decode(std::string_view text, Base64 kind) {

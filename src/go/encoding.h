@@ -19,7 +19,6 @@ namespace portcullis::go {
 enum class Base64 : std::uint8_t { kStd, kRawStd, kUrl, kRawUrl };
 
 std::string Base64Encode(std::string_view bytes, Base64 kind = Base64::kStd);
-void AppendBase64(std::string& out, std::string_view bytes, Base64 kind = Base64::kStd);
 // Error: `illegal base64 data at input byte N`.
 base::Result<std::string> Base64Decode(std::string_view text, Base64 kind = Base64::kStd);
 

@@ -99,7 +99,7 @@ std::optional<std::string_view> PatchText(const Value& before, const Value& afte
 
 void WritePatch(std::string& out, std::string_view patch) {
   out += '"';
-  go::AppendBase64(out, patch);
+  out += go::Base64Encode(patch);
   out += '"';
 }
 
