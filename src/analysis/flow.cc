@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "analysis/function_flags.h"
+#include "base/strings.h"
 #include "doc/path.h"
 #include "go/text.h"
 #include "json/json.h"
@@ -112,9 +113,7 @@ std::string Below(std::string_view path, std::string_view name) {
   std::string out(path);
   if (!out.empty()) out += '/';
   out += doc::EscapePointerToken(name);
-  for (std::size_t at = 0; (at = out.find(kUnknown, at)) != out.npos;)
-    out.replace(at, kUnknown.size(), kAnyStep);
-  return out;
+  return base::ReplaceAll(out, kUnknown, kAnyStep);
 }
 
 void Tracker::RecordRead(Flow::Entry& entry) const {

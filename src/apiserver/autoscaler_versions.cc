@@ -1,9 +1,9 @@
 #include "apiserver/autoscaler_versions.h"
 
-#include <cctype>
 #include <string>
 #include <string_view>
 
+#include "base/strings.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "json/json.h"
@@ -118,7 +118,7 @@ Value WithJsonNames(const Value& value, int depth, base::Arena& arena) {
   for (const auto& [key, field] : value.as_map()) {
     std::string name(key.as_string());
     if (name.empty() || field.is_null()) continue;
-    name[0] = static_cast<char>(std::tolower(static_cast<unsigned char>(name[0])));
+    name[0] = base::Lower(name[0]);
     fields.Set(doc::MakeString(arena, name), WithJsonNames(field, depth + 1, arena));
   }
   return fields.Build(arena);

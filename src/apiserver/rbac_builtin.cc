@@ -5,6 +5,7 @@
 
 #include "apiserver/rbac.h"
 #include "base/arena.h"
+#include "base/strings.h"
 #include "doc/edit.h"
 
 namespace portcullis::apiserver {
@@ -13,14 +14,8 @@ namespace {
 constexpr std::string_view kAggregateLabel = "rbac.authorization.k8s.io/aggregate-to-";
 
 std::vector<std::string> Split(std::string_view text, char separator) {
-  std::vector<std::string> out;
-  while (!text.empty()) {
-    const std::size_t end = text.find(separator);
-    if (end != 0) out.emplace_back(text.substr(0, end));
-    if (end == std::string_view::npos) break;
-    text.remove_prefix(end + 1);
-  }
-  return out;
+  const std::vector<std::string_view> parts = base::SplitNonEmpty(text, separator);
+  return {parts.begin(), parts.end()};
 }
 
 std::vector<std::string> Verbs(std::string_view text) {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "assert/cel_expressions.h"
-#include "base/text.h"
+#include "base/strings.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "jmespath/jmespath.h"
@@ -35,9 +35,7 @@ bool StripParentheses(std::string_view& text) {
 }
 
 bool IsWord(std::string_view text) {
-  return !text.empty() && std::all_of(text.begin(), text.end(), [](char c) {
-    return base::IsDigit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
-  });
+  return !text.empty() && std::all_of(text.begin(), text.end(), base::IsWordCharacter);
 }
 
 Key ParseKey(std::string_view text) {

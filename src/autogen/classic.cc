@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "autogen/controllers.h"
+#include "base/strings.h"
 #include "base/text.h"
 #include "doc/edit.h"
 #include "model/field_names.h"
@@ -405,12 +406,7 @@ class RuleMover {
     for (const std::string_view member : {"spec", "metadata"}) {
       for (const std::string_view object : {"object.", "oldObject."}) {
         const std::string path = Texts({cel ? "" : "request.", object});
-        const std::string from = Texts({path, member});
-        const std::string to = Texts({path, steps, member});
-        for (std::size_t at = moved.find(from); at != std::string::npos;
-             at = moved.find(from, at + to.size())) {
-          moved.replace(at, from.size(), to);
-        }
+        moved = base::ReplaceAll(moved, Texts({path, member}), Texts({path, steps, member}));
       }
     }
     return moved == text.as_string() ? text : doc::MakeString(arena_, moved);

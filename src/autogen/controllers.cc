@@ -5,6 +5,7 @@
 #include <optional>
 #include <tuple>
 
+#include "base/strings.h"
 #include "doc/accessors.h"
 #include "doc/path.h"
 
@@ -72,23 +73,13 @@ std::optional<Target> CustomKind(std::string_view name) {
   // Without a cluster the kind can only be guessed.
   target.kind = target.resource;
   if (target.kind.size() > 1 && target.kind.back() == 's') target.kind.pop_back();
-  if (target.kind[0] >= 'a' && target.kind[0] <= 'z') {
-    target.kind[0] = static_cast<char>(target.kind[0] - 'a' + 'A');
-  }
+  target.kind[0] = base::Upper(target.kind[0]);
   return target;
-}
-
-std::string Lower(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return lower;
 }
 
 std::string WarningFor(std::string_view name) {
   std::string warning = "autogen: unknown Pod controller \"" + std::string(name) + "\"";
-  const std::string lower = Lower(name);
+  const std::string lower = base::Lower(name);
   if (lower == "none") return warning + "; write `controllers: []` for none";
   if (lower == "all") return warning + "; omit `controllers` for all";
   const auto suggest = [&](const KnownKind& kind) {

@@ -7,13 +7,14 @@
 #include <string>
 #include <string_view>
 
+#include "base/strings.h"
+
 namespace portcullis::base {
 
 // Returns the text as one word for a POSIX shell. It adds quotes only if they are necessary.
 inline std::string ShellWord(std::string_view text) {
   const auto is_plain = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-           std::string_view("_-./:=,@").find(c) != std::string_view::npos;
+    return IsAlnum(c) || std::string_view("_-./:=,@").find(c) != std::string_view::npos;
   };
   if (!text.empty() && std::ranges::all_of(text, is_plain)) return std::string(text);
   std::string out = "'";

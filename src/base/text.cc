@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/simd.h"
+#include "base/strings.h"
 #include "base/work_meter.h"
 
 namespace portcullis::base {
@@ -235,8 +236,6 @@ bool WildcardMatch(std::string_view pattern, std::string_view text) {
 
 namespace {
 
-char Fold(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; }
-
 template <typename Names>
 std::string_view Closest(std::string_view name, const Names& candidates) {
   std::size_t best = std::max<std::size_t>(1, name.size() / 3) + 1;
@@ -267,10 +266,11 @@ std::size_t EditDistance(std::string_view a, std::string_view b, std::size_t lim
     current[0] = i;
     std::size_t smallest = i;
     for (std::size_t j = 1; j <= b.size(); ++j) {
-      const bool same = Fold(a[i - 1]) == Fold(b[j - 1]);
+      const bool same = Lower(a[i - 1]) == Lower(b[j - 1]);
       current[j] =
           std::min({previous[j] + 1, current[j - 1] + 1, previous[j - 1] + (same ? 0 : 1)});
-      if (i > 1 && j > 1 && Fold(a[i - 1]) == Fold(b[j - 2]) && Fold(a[i - 2]) == Fold(b[j - 1])) {
+      if (i > 1 && j > 1 && Lower(a[i - 1]) == Lower(b[j - 2]) &&
+          Lower(a[i - 2]) == Lower(b[j - 1])) {
         current[j] = std::min(current[j], before[j - 2] + 1);
       }
       smallest = std::min(smallest, current[j]);

@@ -10,6 +10,7 @@
 #include "analysis/analysis.h"
 #include "autogen/controllers.h"
 #include "base/arena.h"
+#include "base/strings.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "project/system/paths.h"
@@ -58,7 +59,7 @@ Keys KeysOfPath(std::string_view path) {
 // Marks the Pod fields that one level of the Pod Security Standards checks as read.
 void AddPodSecurity(const PodSecurityReads& level, ReadFields& pod) {
   const auto add = [](ReadFields& parent, std::string_view paths) {
-    for (const std::string_view path : project::Split(paths, ' ')) parent.At(KeysOfPath(path));
+    for (const std::string_view path : base::SplitNonEmpty(paths, ' ')) parent.At(KeysOfPath(path));
   };
   ReadFields& spec = pod.members["spec"];
   add(spec, level.pod);

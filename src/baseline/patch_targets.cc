@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/strings.h"
 #include "doc/accessors.h"
 #include "go/regex.h"
 #include "go/text.h"
@@ -23,8 +24,8 @@ bool MatchesTargetPattern(std::string_view pattern, std::string_view text) {
 // Returns true if the labels match a selector of KEY=VALUE terms. A selector with any other term
 // matches nothing, so the target's kind stays unknown.
 bool MatchesTargetSelector(std::string_view selector, const doc::Value& labels) {
-  return std::ranges::all_of(project::Split(selector, ','), [&](std::string_view term) {
-    const std::vector<std::string_view> sides = project::Split(term, '=');
+  return std::ranges::all_of(base::SplitNonEmpty(selector, ','), [&](std::string_view term) {
+    const std::vector<std::string_view> sides = base::SplitNonEmpty(term, '=');
     return sides.size() == 2 && labels.StringAt(go::TrimSpace(sides[0])) == go::TrimSpace(sides[1]);
   });
 }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_replace.h"
+#include "base/strings.h"
 #include "doc/accessors.h"
 #include "doc/path.h"
 #include "go/regex.h"
@@ -60,7 +61,7 @@ void PatchedValues::SearchText(std::string_view text, const doc::Value& target) 
   // Drop lines that hold only template actions, such as `{{ end }}`, because they are not valid
   // YAML.
   std::string plain;
-  for (const std::string_view line : project::Split(text, '\n')) {
+  for (const std::string_view line : base::SplitNonEmpty(text, '\n')) {
     if (!go::TrimSpace(absl::StrReplaceAll(std::string(line), {{kActionWord, ""}})).empty())
       plain.append(line).append("\n");
   }
@@ -110,7 +111,7 @@ void PatchedValues::Collect(const doc::Value& value) {
   if (!value.is_string()) return;
   const std::string lines =
       absl::StrReplaceAll(std::string(value.as_string()), {{kActionWord, "\n"}});
-  for (const std::string_view line : project::Split(lines, '\n')) {
+  for (const std::string_view line : base::SplitNonEmpty(lines, '\n')) {
     if (const std::string_view piece = go::TrimSpace(line); !piece.empty())
       ++pieces_[std::string(piece)];
   }

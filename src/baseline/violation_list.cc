@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/join.h"
+#include "base/strings.h"
 #include "baseline/digests.h"
 #include "baseline/field_edits.h"
 #include "doc/accessors.h"
@@ -414,7 +415,7 @@ std::vector<Value> CandidatesFor(std::span<const std::string> constants, base::A
   for (const std::string& constant : constants) {
     std::string text = WithoutRegexSyntax(constant);
     std::ranges::replace(text, '\n', ',');
-    for (const std::string_view piece : project::Split(text, ','))
+    for (const std::string_view piece : base::SplitNonEmpty(text, ','))
       pieces.Add(doc::MakeString(arena, piece));
   }
   const Value spec = doc::WithEntry(arena, Value::EmptyMap(), "values", pieces.Build(arena));

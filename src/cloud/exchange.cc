@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "base/strings.h"
 #include "go/regex.h"
 #include "go/url.h"
 #include "signature/decode.h"
@@ -21,8 +22,8 @@ std::string ErrorCodeOf(const doc::Value& response) {
     std::string_view code = signature::TextAt(response, path);
     // AWS may prefix the code with the service's namespace and a '#'.
     code.remove_prefix(code.find('#') + 1);
-    const bool is_word = std::ranges::all_of(
-        code, [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_'; });
+    const bool is_word =
+        std::ranges::all_of(code, [](char c) { return base::IsLetter(c) || c == '_'; });
     if (!code.empty() && code.size() < 40 && is_word) return std::string(code);
   }
   return {};

@@ -10,6 +10,7 @@
 #include "autogen/controllers.h"
 #include "autogen/debugging.h"
 #include "autogen/skips.h"
+#include "base/strings.h"
 #include "base/text.h"
 #include "differences/related_rules.h"
 #include "doc/edit.h"
@@ -117,10 +118,8 @@ bool IsMissedByKyverno(const Rule& rule) {
       "object/spec",    "object/metadata/labels",    "object/metadata/annotations",
       "oldObject/spec", "oldObject/metadata/labels", "oldObject/metadata/annotations"};
   std::string text = json::ToString(rule.document);
-  for (const std::string_view moved : {"bject.spec", "bject.metadata"}) {
-    for (std::size_t at = text.find(moved); at != text.npos; at = text.find(moved, at + 1))
-      text.replace(at, moved.size(), "bject.moved");
-  }
+  for (const std::string_view moved : {"bject.spec", "bject.metadata"})
+    text = base::ReplaceAll(text, moved, "bject.moved");
   base::Arena arena;
   for (const Rule& rewritten : analysis::RulesOf(json::Parse(text, arena).value_or({}))) {
     for (const auto& [path, read] : rewritten.reads) {

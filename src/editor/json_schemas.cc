@@ -1,11 +1,11 @@
 #include "editor/json_schemas.h"
 
 #include <algorithm>
-#include <cctype>
 #include <map>
 #include <set>
 
 #include "base/join.h"
+#include "base/strings.h"
 #include "base/text.h"
 #include "editor/schema_nodes.h"
 #include "editor/test_fields.h"
@@ -172,11 +172,6 @@ class FileSchemas : SchemaNodes {
   std::map<std::string, std::string_view> names_;
 };
 
-bool IsSameName(std::string_view a, std::string_view b) {
-  return std::ranges::equal(
-      a, b, [](unsigned char x, unsigned char y) { return std::tolower(x) == std::tolower(y); });
-}
-
 }  // namespace
 
 std::vector<std::string> SchemaNames() {
@@ -197,7 +192,7 @@ base::Result<Value> JsonSchema(std::string_view name,
                                base::Arena& arena) {
   const std::vector<std::string> names = SchemaNames();
   const auto known = std::ranges::find_if(
-      names, [name](const std::string& other) { return IsSameName(name, other); });
+      names, [name](const std::string& other) { return base::EqualsIgnoringCase(name, other); });
   if (known == names.end()) {
     base::Error error(base::ErrorCode::kNotFound,
                       "there is no schema \"" + std::string(name) + "\"");

@@ -1,9 +1,9 @@
 #include "editor/schema_nodes.h"
 
-#include <cctype>
 #include <vector>
 
 #include "base/join.h"
+#include "base/strings.h"
 #include "editor/descriptions.h"
 
 namespace portcullis::editor {
@@ -17,7 +17,7 @@ namespace {
 std::string AnyCasePattern(const doc::Field& field) {
   std::string out;
   for (const char c : field.name) {
-    out += {'[', static_cast<char>(std::tolower(c)), static_cast<char>(std::toupper(c)), ']'};
+    out += {'[', base::Lower(c), base::Upper(c), ']'};
   }
   return out;
 }

@@ -10,6 +10,7 @@
 #include "apiserver/convert.h"
 #include "apiserver/stored.h"
 #include "apiserver/warnings/warnings.h"
+#include "base/strings.h"
 #include "doc/edit.h"
 #include "doc/literals.h"
 #include "doc/value.h"
@@ -23,8 +24,6 @@ namespace portcullis::engine {
 namespace {
 
 using doc::Value;
-
-char Lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 
 bool IsVowel(char c) { return std::string_view("aeiou").find(c) != std::string_view::npos; }
 
@@ -126,8 +125,7 @@ Value Merge(const Value& written, const Value& before, const Value& after, base:
 }  // namespace
 
 std::string GuessPlural(std::string_view kind) {
-  std::string out(kind);
-  std::transform(out.begin(), out.end(), out.begin(), Lower);
+  std::string out = base::Lower(kind);
   if (out.empty()) return out;
   const auto ends = [&](std::string_view suffix) { return out.ends_with(suffix); };
   if (ends("s") || ends("x") || ends("z") || ends("ch") || ends("sh")) return out + "es";

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/strings.h"
 #include "base/text.h"
 #include "functions/certificate.h"
 #include "go/encoding.h"
@@ -317,8 +318,7 @@ namespace {
 
 bool IsAsn1Printable(char c) {
   constexpr std::string_view kOthers = " '()+,-./:=?*&";
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-         kOthers.find(c) != std::string_view::npos;
+  return base::IsAlnum(c) || kOthers.find(c) != std::string_view::npos;
 }
 
 bool DecodeBmp(std::string_view contents, std::string& out) {

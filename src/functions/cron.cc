@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/strings.h"
 #include "go/time.h"
 
 namespace portcullis::functions {
@@ -50,14 +51,6 @@ std::vector<std::string_view> Split(std::string_view text, std::string_view sepa
     out.push_back(text.substr(at, end - at));
     at = end;
   }
-  return out;
-}
-
-std::string Lower(std::string_view text) {
-  std::string out(text);
-  std::transform(out.begin(), out.end(), out.begin(), [](char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  });
   return out;
 }
 
@@ -189,7 +182,7 @@ class CronParser {
     const auto entries = Split(text, ",");
     if (entries.empty()) return Bad(std::string(field.name) + " field: missing directive");
     for (const std::string_view written : entries) {
-      const std::string lower = Lower(written);
+      const std::string lower = base::Lower(written);
       Entry entry;
       switch (ParseEntry(lower, field, entry)) {
         case EntryKind::kBadStep:

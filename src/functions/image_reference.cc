@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "base/strings.h"
 #include "base/text.h"
 #include "base/work_meter.h"
 #include "go/url.h"
@@ -16,24 +17,23 @@ constexpr std::size_t kWorkOfImage = 32;
 constexpr std::size_t kMaxRepositoryName = 255;
 constexpr std::size_t kMaxTag = 128;
 
-constexpr bool IsLower(char c) { return c >= 'a' && c <= 'z'; }
-constexpr bool IsUpper(char c) { return c >= 'A' && c <= 'Z'; }
-constexpr bool IsAlnum(char c) { return base::IsDigit(c) || IsLower(c) || IsUpper(c); }
-constexpr bool IsLowerAlnum(char c) { return base::IsDigit(c) || IsLower(c); }
+bool IsLowerAlnum(char c) { return base::IsDigit(c) || base::IsLower(c); }
 bool IsHex(char c) { return base::IsDigit(c) || (c >= 'a' && c <= 'f'); }
 
 bool IsOneOf(char c, std::string_view set) { return set.find(c) != std::string_view::npos; }
 
-bool HasUpper(std::string_view text) { return std::any_of(text.begin(), text.end(), IsUpper); }
+bool HasUpper(std::string_view text) {
+  return std::any_of(text.begin(), text.end(), base::IsUpper);
+}
 
 bool ImageReferenceIsDomain(std::string_view text) {
   const std::size_t colon = text.rfind(':');
   if (text.starts_with('[')) {
     const std::size_t close = text.find(']');
     if (close == std::string_view::npos || close == 1) return false;
-    const bool hex = std::all_of(
-        text.begin() + 1, text.begin() + static_cast<std::ptrdiff_t>(close),
-        [](char c) { return c == ':' || base::IsDigit(c) || IsLower(c) || IsUpper(c); });
+    const bool hex =
+        std::all_of(text.begin() + 1, text.begin() + static_cast<std::ptrdiff_t>(close),
+                    [](char c) { return c == ':' || base::IsAlnum(c); });
     text = text.substr(close + 1);
     return hex && (text.empty() || (text.size() > 1 && text[0] == ':' &&
                                     std::all_of(text.begin() + 1, text.end(), base::IsDigit)));
@@ -46,8 +46,9 @@ bool ImageReferenceIsDomain(std::string_view text) {
   while (true) {
     const std::size_t dot = text.find('.');
     const std::string_view part = text.substr(0, dot);
-    if (part.empty() || !IsAlnum(part.front()) || !IsAlnum(part.back())) return false;
-    if (!std::all_of(part.begin(), part.end(), [](char c) { return IsAlnum(c) || c == '-'; })) {
+    if (part.empty() || !base::IsAlnum(part.front()) || !base::IsAlnum(part.back())) return false;
+    if (!std::all_of(part.begin(), part.end(),
+                     [](char c) { return base::IsAlnum(c) || c == '-'; })) {
       return false;
     }
     if (dot == std::string_view::npos) return true;
@@ -86,7 +87,7 @@ bool IsPath(std::string_view text) {
 
 bool IsTag(std::string_view text) {
   if (text.empty() || text.size() > kMaxTag) return false;
-  const auto word = [](char c) { return IsAlnum(c) || c == '_'; };
+  const auto word = [](char c) { return base::IsWordCharacter(c); };
   return word(text[0]) && std::all_of(text.begin(), text.end(),
                                       [&](char c) { return word(c) || c == '.' || c == '-'; });
 }
@@ -99,12 +100,10 @@ bool HasFormOfDigest(std::string_view text) {
   const std::string_view hex = text.substr(colon + 1);
   bool begins = true;  // a word of the algorithm's name
   for (const char c : text.substr(0, colon)) {
-    if (begins ? !IsLower(c) && !IsUpper(c) : !IsAlnum(c) && !IsOneOf(c, "-_+.")) return false;
-    begins = !IsAlnum(c);
+    if (begins ? !base::IsLetter(c) : !base::IsAlnum(c) && !IsOneOf(c, "-_+.")) return false;
+    begins = !base::IsAlnum(c);
   }
-  return !begins && hex.size() >= kLeast && std::all_of(hex.begin(), hex.end(), [](char c) {
-    return IsHex(c) || (c >= 'A' && c <= 'F');
-  });
+  return !begins && hex.size() >= kLeast && std::all_of(hex.begin(), hex.end(), base::IsHexDigit);
 }
 
 // Why a digest of the right form is none; empty if it is one.
@@ -174,10 +173,7 @@ bool ParseCanonicalImage(std::string_view text, CanonicalImage& out, std::string
   ImageParts parts;
   std::string_view problem;
   if (!SplitImage(text, parts, true)) {
-    std::string lower(text);
-    for (char& c : lower) {
-      if (IsUpper(c)) c = static_cast<char>(c - 'A' + 'a');
-    }
+    const std::string lower = base::Lower(text);
     ImageParts ignored;
     problem = SplitImage(lower, ignored) ? "repository name must be lowercase"
                                          : "invalid reference format";
@@ -207,12 +203,10 @@ constexpr std::string_view kDefaultRegistryAlias = "docker.io";
 constexpr std::string_view kDefaultTag = "latest";
 constexpr std::string_view kDigestPrefix = "sha256:";
 
-constexpr bool IsRepositoryChar(char c) {
-  return IsLower(c) || base::IsDigit(c) || c == '_' || c == '-' || c == '.' || c == '/';
+bool IsRepositoryChar(char c) {
+  return base::IsLower(c) || base::IsDigit(c) || c == '_' || c == '-' || c == '.' || c == '/';
 }
-constexpr bool IsTagChar(char c) {
-  return IsLower(c) || IsUpper(c) || base::IsDigit(c) || c == '_' || c == '-' || c == '.';
-}
+bool IsTagChar(char c) { return base::IsWordCharacter(c) || c == '-' || c == '.'; }
 
 // What the parser of references takes as a tag; IsTag above is stricter about the first character.
 bool IsLooseTag(std::string_view text) {
@@ -222,9 +216,7 @@ bool IsLooseTag(std::string_view text) {
 
 // What a URL takes as its host, with a port or without one.
 bool IsRegistry(std::string_view text) {
-  const auto plain = [](char c) {
-    return IsLower(c) || IsUpper(c) || base::IsDigit(c) || c == '.' || c == '-';
-  };
+  const auto plain = [](char c) { return base::IsAlnum(c) || c == '.' || c == '-'; };
   const std::size_t colon = std::min(text.find(':'), text.size());
   const std::string_view port = text.substr(colon);
   if (std::all_of(text.begin(), text.begin() + static_cast<std::ptrdiff_t>(colon), plain) &&
@@ -282,8 +274,7 @@ bool ParseDigested(std::string_view text, ImageReference& out) {
   const std::string_view digest = text.substr(at + 1);
   if (!digest.starts_with(kDigestPrefix)) return false;
   const std::string_view hex = digest.substr(kDigestPrefix.size());
-  const auto is_hex = [](char c) { return base::IsDigit(c) || (c >= 'a' && c <= 'f'); };
-  if (hex.size() != kHexDigits || !std::all_of(hex.begin(), hex.end(), is_hex)) return false;
+  if (hex.size() != kHexDigits || !std::all_of(hex.begin(), hex.end(), IsHex)) return false;
   if (!ParseTagged(base, out)) return false;
   out.digest = digest;
   // A tag counts only where it is written.

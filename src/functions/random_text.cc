@@ -9,6 +9,7 @@
 #include <functional>
 #include <string>
 
+#include "base/strings.h"
 #include "base/text.h"
 
 namespace portcullis::functions {
@@ -71,12 +72,7 @@ constexpr char32_t kMaxRune = 0x10ffff;
 constexpr char32_t kFirstSurrogate = 0xd800;
 constexpr char32_t kLastSurrogate = 0xdfff;
 
-int HexDigit(char32_t c) {
-  if (c >= '0' && c <= '9') return static_cast<int>(c - '0');
-  if (c >= 'a' && c <= 'f') return static_cast<int>(c - 'a' + 10);
-  if (c >= 'A' && c <= 'F') return static_cast<int>(c - 'A' + 10);
-  return -1;
-}
+int HexDigit(char32_t c) { return c < 0x80 ? base::HexValue(static_cast<char>(c)) : -1; }
 
 bool IsOctal(std::string_view text) { return !text.empty() && text[0] >= '0' && text[0] <= '7'; }
 

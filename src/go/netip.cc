@@ -4,6 +4,7 @@
 #include <cstring>
 #include <optional>
 
+#include "base/strings.h"
 #include "base/text.h"
 #include "go/text.h"
 
@@ -15,13 +16,6 @@ struct NetipFault {
   std::string_view message;
   std::string_view at;
 };
-
-int NetipHexValue(char c) {
-  if (base::IsDigit(c)) return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return -1;
-}
 
 std::optional<NetipFault> ParseV4(std::string_view s, std::uint8_t* fields) {
   int value = 0;
@@ -61,7 +55,7 @@ struct V6Parser {
   std::optional<NetipFault> Group(std::size_t& length) {
     std::uint32_t value = 0;
     for (length = 0; length < s.size(); ++length) {
-      const int digit = NetipHexValue(s[length]);
+      const int digit = base::HexValue(s[length]);
       if (digit < 0) break;
       value = value << 4 | static_cast<std::uint32_t>(digit);
       if (length > 3) return NetipFault{"each group must have 4 or less digits", s};
@@ -158,16 +152,6 @@ bool HasPrefixBits(const IpAddress& a, const IpAddress& b, int bits) {
   return true;
 }
 
-void AppendHex(std::string& out, unsigned value) {
-  constexpr char kHex[] = "0123456789abcdef";
-  bool started = false;
-  for (int shift = 12; shift >= 0; shift -= 4) {
-    const unsigned digit = (value >> shift) & 0xF;
-    if (digit != 0 || started || shift == 0) out += kHex[digit];
-    started = started || digit != 0;
-  }
-}
-
 void AppendV4(std::string& out, const std::uint8_t* bytes) {
   for (int i = 0; i < 4; ++i) {
     if (i > 0) out += '.';
@@ -198,7 +182,7 @@ void AppendV6(std::string& out, const IpAddress& ip) {
     } else if (i > 0) {
       out += ':';
     }
-    AppendHex(out, group(i));
+    base::AppendHex(out, group(i));
   }
 }
 

@@ -10,6 +10,7 @@
 #include <string>
 #include <system_error>
 
+#include "base/strings.h"
 #include "go/text.h"
 
 #include "base/double_from_chars.h"
@@ -98,17 +99,10 @@ std::string WithPrecision(double value, int precision, std::chars_format format)
   return out;
 }
 
-char LowerAscii(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; }
-
 bool EqualsFolded(std::string_view text, std::string_view lower) {
   return text.size() == lower.size() &&
          std::equal(text.begin(), text.end(), lower.begin(),
-                    [](char a, char b) { return LowerAscii(a) == b; });
-}
-
-bool IsHexDigit(char c) {
-  const char l = LowerAscii(c);
-  return (l >= '0' && l <= '9') || (l >= 'a' && l <= 'f');
+                    [](char a, char b) { return base::Lower(a) == b; });
 }
 
 // Shape of a decimal or hexadecimal floating-point number without sign.
@@ -119,7 +113,7 @@ bool HasFloatShape(std::string_view text, bool hex) {
   for (; i < text.size(); ++i) {
     if (text[i] == '.' && !dot) {
       dot = true;
-    } else if (hex ? IsHexDigit(text[i]) : base::IsDigit(text[i])) {
+    } else if (hex ? base::IsHexDigit(text[i]) : base::IsDigit(text[i])) {
       digits = true;
     } else {
       break;
@@ -127,7 +121,7 @@ bool HasFloatShape(std::string_view text, bool hex) {
   }
   if (!digits) return false;
   if (i == text.size()) return !hex;  // a hexadecimal mantissa requires an exponent
-  if (LowerAscii(text[i]) != (hex ? 'p' : 'e')) return false;
+  if (base::Lower(text[i]) != (hex ? 'p' : 'e')) return false;
   if (++i < text.size() && (text[i] == '+' || text[i] == '-')) ++i;
   if (i == text.size()) return false;
   return std::all_of(text.begin() + static_cast<std::ptrdiff_t>(i), text.end(), base::IsDigit);
@@ -137,7 +131,7 @@ bool HasFloatShape(std::string_view text, bool hex) {
 bool UnderscoresFit(std::string_view text, bool hex) {
   char previous = hex ? '0' : '^';
   for (const char c : text) {
-    const bool digit = hex ? IsHexDigit(c) : base::IsDigit(c);
+    const bool digit = hex ? base::IsHexDigit(c) : base::IsDigit(c);
     if (c == '_') {
       if (previous != '0') return false;
       previous = '_';
@@ -281,7 +275,7 @@ NumberStatus ParseFloat(std::string_view text, double& out) {
     out = std::numeric_limits<double>::quiet_NaN();
     return NumberStatus::kOk;
   }
-  const bool hex = text.size() >= 2 && text[0] == '0' && LowerAscii(text[1]) == 'x';
+  const bool hex = text.size() >= 2 && text[0] == '0' && base::Lower(text[1]) == 'x';
   if (hex) text.remove_prefix(2);
   std::string plain;
   if (text.find('_') != std::string_view::npos) {

@@ -5,17 +5,12 @@
 #include <iterator>
 #include <string>
 
+#include "base/strings.h"
 #include "base/text.h"
 #include "go/text.h"
 
 namespace portcullis::go {
 namespace {
-
-constexpr char kHex[] = "0123456789abcdef";
-
-void AppendHex(std::string& out, char32_t code, int digits) {
-  for (int shift = (digits - 1) * 4; shift >= 0; shift -= 4) out += kHex[(code >> shift) & 0xF];
-}
 
 bool IsPlainAscii(char c) { return c >= 0x20 && c < 0x7F && c != '"' && c != '\\'; }
 
@@ -44,7 +39,7 @@ char ShortEscape(char32_t code) {
 void AppendEscapedRune(std::string& out, const base::Rune& rune, std::string_view bytes) {
   if (!rune.valid) {
     out += "\\x";
-    AppendHex(out, static_cast<unsigned char>(bytes[0]), 2);
+    base::AppendHex(out, static_cast<unsigned char>(bytes[0]), 2);
     return;
   }
   char letter = ShortEscape(rune.code);
@@ -58,13 +53,13 @@ void AppendEscapedRune(std::string& out, const base::Rune& rune, std::string_vie
     out += bytes;
   } else if (rune.code < 0x20 || rune.code == 0x7F) {
     out += "\\x";
-    AppendHex(out, rune.code, 2);
+    base::AppendHex(out, rune.code, 2);
   } else if (rune.code < 0x10000) {
     out += "\\u";
-    AppendHex(out, rune.code, 4);
+    base::AppendHex(out, rune.code, 4);
   } else {
     out += "\\U";
-    AppendHex(out, rune.code, 8);
+    base::AppendHex(out, rune.code, 8);
   }
 }
 
@@ -76,7 +71,7 @@ void AppendJsonAscii(std::string& out, char c) {
     return;
   }
   out += 'u';
-  AppendHex(out, code, 4);
+  base::AppendHex(out, code, 4);
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 
 #include "absl/time/time.h"
 #include "base/hash.h"
+#include "base/strings.h"
 #include "base/text.h"
 #include "go/text.h"
 
@@ -130,14 +131,12 @@ base::Result<std::int32_t> NumericOffset(std::string_view name, std::size_t colo
 }  // namespace
 
 std::string TimeQuote(std::string_view text) {
-  constexpr char kHex[] = "0123456789abcdef";
   std::string out = "\"";
   for (const char c : text) {
     const auto u = static_cast<unsigned char>(c);
     if (u < 0x20 || u >= 0x80) {
       out += "\\x";
-      out += kHex[u >> 4];
-      out += kHex[u & 0xF];
+      base::AppendHex(out, u, 2);
     } else {
       if (c == '"' || c == '\\') out += '\\';
       out += c;

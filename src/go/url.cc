@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/strings.h"
 #include "base/text.h"
 #include "go/netip.h"
 #include "go/text.h"
@@ -15,16 +16,6 @@ base::Error Fail(std::string message) {
   return base::Error(base::ErrorCode::kInvalid, std::move(message));
 }
 
-bool IsAlpha(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
-
-std::string Lower(std::string_view text) {
-  std::string out(text);
-  for (char& c : out) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c + 32);
-  }
-  return out;
-}
-
 bool IsOptionalPort(std::string_view port) {
   return port.empty() ||
          (port[0] == ':' && std::all_of(port.begin() + 1, port.end(), base::IsDigit));
@@ -34,14 +25,14 @@ bool IsOptionalPort(std::string_view port) {
 base::Result<void> TakeScheme(std::string_view& rest, std::string& scheme) {
   for (std::size_t i = 0; i < rest.size(); ++i) {
     const char c = rest[i];
-    if (IsAlpha(c)) continue;
+    if (base::IsLetter(c)) continue;
     if (base::IsDigit(c) || c == '+' || c == '-' || c == '.') {
       if (i == 0) return {};
       continue;
     }
     if (c != ':') return {};
     if (i == 0) return Fail("missing protocol scheme");
-    scheme = Lower(rest.substr(0, i));
+    scheme = base::Lower(rest.substr(0, i));
     rest.remove_prefix(i + 1);
     return {};
   }
@@ -81,7 +72,7 @@ base::Result<std::string> ParseHost(std::string_view scheme, std::string_view ho
 
 bool IsUserinfo(std::string_view text) {
   return std::all_of(text.begin(), text.end(), [](char c) {
-    return IsAlpha(c) || base::IsDigit(c) ||
+    return base::IsLetter(c) || base::IsDigit(c) ||
            std::string_view("-._:~!$&'()*+,;=%@").find(c) != kUrlNone;
   });
 }
@@ -234,13 +225,6 @@ std::string Url::ToString() const {
 
 namespace {
 
-int UrlHexValue(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return -1;
-}
-
 bool Contains(std::string_view set, char c) { return set.find(c) != std::string_view::npos; }
 
 base::Error EscapeError(std::string_view escape) {
@@ -250,9 +234,9 @@ base::Error EscapeError(std::string_view escape) {
 // May this well-formed escape stand in `part`? Hosts encode only bytes outside of ASCII and '%'.
 bool EscapeFits(std::string_view escape, UrlPart part) {
   if (escape == "%25") return true;
-  if (part == UrlPart::kHost) return UrlHexValue(escape[1]) >= 8;
+  if (part == UrlPart::kHost) return base::HexValue(escape[1]) >= 8;
   if (part != UrlPart::kZone) return true;
-  const char value = static_cast<char>(UrlHexValue(escape[1]) << 4 | UrlHexValue(escape[2]));
+  const char value = static_cast<char>(base::HexValue(escape[1]) << 4 | base::HexValue(escape[2]));
   return value == ' ' || !UrlMustEscape(value, UrlPart::kHost);
 }
 
@@ -281,16 +265,13 @@ bool UrlMustEscape(char c, UrlPart part) {
 }
 
 std::string UrlEscape(std::string_view text, UrlPart part) {
-  constexpr char kHex[] = "0123456789ABCDEF";
   std::string out;
   out.reserve(text.size());
   for (const char c : text) {
     if (c == ' ' && part == UrlPart::kQueryComponent) {
       out += '+';
     } else if (UrlMustEscape(c, part)) {
-      out += '%';
-      out += kHex[static_cast<unsigned char>(c) >> 4];
-      out += kHex[static_cast<unsigned char>(c) & 0xF];
+      base::AppendPercentEscape(out, c);
     } else {
       out += c;
     }
@@ -306,11 +287,11 @@ base::Result<std::string> UrlUnescape(std::string_view text, UrlPart part) {
     const char c = text[i];
     if (c == '%') {
       const std::string_view escape = text.substr(i, 3);
-      if (escape.size() < 3 || UrlHexValue(escape[1]) < 0 || UrlHexValue(escape[2]) < 0 ||
+      if (escape.size() < 3 || base::HexValue(escape[1]) < 0 || base::HexValue(escape[2]) < 0 ||
           !EscapeFits(escape, part)) {
         return EscapeError(escape);
       }
-      out += static_cast<char>(UrlHexValue(escape[1]) << 4 | UrlHexValue(escape[2]));
+      out += static_cast<char>(base::HexValue(escape[1]) << 4 | base::HexValue(escape[2]));
       i += 3;
       continue;
     }

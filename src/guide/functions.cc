@@ -5,6 +5,7 @@
 #include <set>
 
 #include "base/arena.h"
+#include "base/strings.h"
 #include "cel/check/environments.h"
 #include "cel/eval/program.h"
 #include "cel/k8s/libraries.h"
@@ -42,8 +43,7 @@ bool IsInternal(std::string_view function) {
 // Kyverno has some functions in two spellings, `Get` and `get`.
 std::string Capitalised(std::string_view name) {
   std::string out(name);
-  if (!out.empty() && out[0] >= 'a' && out[0] <= 'z')
-    out[0] = static_cast<char>(out[0] - 'a' + 'A');
+  if (!out.empty()) out[0] = base::Upper(out[0]);
   return out;
 }
 

@@ -1,8 +1,9 @@
 #include "guide/hyphenated_keys.h"
 
 #include <algorithm>
-#include <cctype>
 #include <vector>
+
+#include "base/strings.h"
 
 namespace portcullis::guide {
 namespace {
@@ -27,9 +28,7 @@ std::vector<std::string_view> TextsAfterDots(std::string_view source) {
 
 // Returns the start of `text` that consists of letters, digits and the characters in `others`.
 std::string_view LeadingKey(std::string_view text, std::string_view others) {
-  const auto is_of_key = [&](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 || others.find(c) != others.npos;
-  };
+  const auto is_of_key = [&](char c) { return base::IsAlnum(c) || others.find(c) != others.npos; };
   return {text.begin(), std::ranges::find_if_not(text, is_of_key)};
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/strings.h"
 #include "base/text.h"
 #include "guide/error_help.h"
 
@@ -16,9 +17,7 @@ void Mark(ExpressionError& error) {
   const std::size_t at =
       error.column == 0 ? std::string_view::npos : base::CodePointOffset(line, error.column - 1);
   if (at == std::string_view::npos || at >= line.size()) return;
-  const auto is_word = [](char c) {
-    return base::IsDigit(c) || c == '_' || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-  };
+  const auto is_word = [](char c) { return base::IsWordCharacter(c); };
   // `has(c.limits)`: the server names the call, and the field is what is wrong.
   constexpr std::string_view kField = "undefined field '";
   if (error.text.starts_with(kField)) {

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <vector>
 
+#include "base/strings.h"
 #include "base/text.h"
 
 namespace portcullis::guide {
@@ -55,8 +56,7 @@ std::string At(std::string_view source, std::size_t at) {
   return "in column " + std::to_string(base::CountCodePoints(source.substr(0, at)) + 1);
 }
 
-bool IsWordStart(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_'; }
-bool IsWordPart(char c) { return IsWordStart(c) || base::IsDigit(c); }
+bool IsWordStart(char c) { return base::IsLetter(c) || c == '_'; }
 
 class Reader {
  public:
@@ -126,7 +126,7 @@ class Reader {
 
   std::string Word() {
     const std::size_t start = at_;
-    while (at_ < source_.size() && IsWordPart(source_[at_])) ++at_;
+    while (at_ < source_.size() && base::IsWordCharacter(source_[at_])) ++at_;
     const std::string_view word = source_.substr(start, at_ - start);
     // A prefix of a text: r'\d', b'abc'.
     if (word.size() <= 2 && at_ < source_.size() && (source_[at_] == '\'' || source_[at_] == '"') &&
@@ -150,7 +150,7 @@ class Reader {
     const std::size_t next = source_.find_first_not_of(" \t\r\n", at_);
     const bool before_value =
         next != std::string_view::npos && next != at_ &&
-        (IsWordPart(source_[next]) || source_[next] == '\'' || source_[next] == '"');
+        (base::IsWordCharacter(source_[next]) || source_[next] == '\'' || source_[next] == '"');
     if (!is_member && before_value && word == "not") return "`not x` is written `!x`";
     if (!is_member && word == "if") return "write `condition ? a : b`";
     if (!is_member && before_value && (word == "let" || word == "var" || word == "const")) {
@@ -162,7 +162,8 @@ class Reader {
 
   std::string Number() {
     const std::size_t start = at_;
-    while (at_ < source_.size() && (IsWordPart(source_[at_]) || source_[at_] == '.')) ++at_;
+    while (at_ < source_.size() && (base::IsWordCharacter(source_[at_]) || source_[at_] == '.'))
+      ++at_;
     const std::string_view number = source_.substr(start, at_ - start);
     const std::size_t letter = number.find_first_not_of("0123456789.");
     const std::string_view unit =

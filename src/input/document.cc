@@ -4,6 +4,7 @@
 #include <iterator>
 #include <string>
 
+#include "base/strings.h"
 #include "base/text.h"
 #include "go/text.h"
 #include "yaml/events.h"
@@ -17,10 +18,7 @@ bool PlainField(std::string_view line, std::string_view key, std::string_view* v
   line.remove_prefix(key.size() + 1);
   const std::size_t from = line.find_first_not_of(' ');
   if (from == 0 || from == std::string_view::npos) return false;
-  const auto is_plain = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
-           c == '/' || c == '-';
-  };
+  const auto is_plain = [](char c) { return base::IsAlnum(c) || c == '.' || c == '/' || c == '-'; };
   std::size_t to = from;
   while (to < line.size() && is_plain(line[to])) ++to;
   *value = line.substr(from, to - from);

@@ -15,6 +15,7 @@
 #include <dirent.h>
 #include <unordered_set>
 #include "base/read_files.h"
+#include "base/strings.h"
 #include "base/text.h"
 #include "input/oci_inputs.h"
 #include "input/template_names.h"
@@ -356,10 +357,7 @@ Spool::~Spool() { ::close(fd_); }
 bool HasManifestExtension(std::string_view path) {
   const std::size_t dot = path.rfind('.');
   if (dot == std::string_view::npos) return false;
-  std::string extension(path.substr(dot));
-  for (char& c : extension) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
+  const std::string extension = base::Lower(path.substr(dot));
   return extension == ".yaml" || extension == ".yml" || extension == ".json";
 }
 

@@ -5,7 +5,7 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "base/find_text.h"
-#include "base/text.h"
+#include "base/strings.h"
 #include "base/work_meter.h"
 #include "doc/path.h"
 #include "go/encoding.h"
@@ -57,10 +57,7 @@ bool SaysNothing(std::string_view value) {
   return value.empty() || value == "true" || value == "false" || value == "null";
 }
 
-bool IsWordByte(char c) {
-  return base::IsDigit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-         static_cast<unsigned char>(c) >= 0x80U;
-}
+bool IsWordByte(char c) { return base::IsAlnum(c) || static_cast<unsigned char>(c) >= 0x80U; }
 
 template <typename Take>
 void ForEachWord(std::string_view text, Take&& take) {

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/strings.h"
 #include "input/document.h"
 
 namespace portcullis::input {
@@ -38,11 +39,7 @@ void NameClone(const std::string& directory, const std::string& url) {
 bool HasClones() { return !Clones().empty(); }
 
 std::string WithCloneUrls(std::string text) {
-  for (const auto& [directory, url] : Clones()) {
-    for (std::size_t at = text.find(directory); at != std::string::npos;
-         at = text.find(directory, at + url.size()))
-      text.replace(at, directory.size(), url);
-  }
+  for (const auto& [directory, url] : Clones()) text = base::ReplaceAll(text, directory, url);
   return text;
 }
 

@@ -1,6 +1,7 @@
 #include <array>
 #include <string>
 
+#include "base/strings.h"
 #include "base/text.h"
 #include "base/work_meter.h"
 #include "doc/expansion.h"
@@ -48,22 +49,19 @@ std::string_view TokenName(TokenType type) {
 
 namespace {
 
-bool IsIdentifierStart(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
-}
+bool IsIdentifierStart(char c) { return base::IsLetter(c) || c == '_'; }
 
 // A character as messages show it: '$', '\u00e9'.
 std::string QuotedCharacter(std::string_view text, std::size_t at) {
   const char32_t code = base::DecodeRune(text, at).code;
   std::string out = "'";
   if (!base::AppendEscape(code, "abfnrtv\\", out)) {
-    constexpr std::string_view kDigits = "0123456789abcdef";
-    const int digits = code >= 0x10000 ? 8 : code >= 0x80 ? 4 : 2;
+    const std::size_t digits = code >= 0x10000 ? 8 : code >= 0x80 ? 4 : 2;
     if (code >= 0x20 && code < 0x7F) {
       out += static_cast<char>(code);
     } else {
       out += digits == 8 ? "\\U" : digits == 4 ? "\\u" : "\\x";
-      for (int i = digits - 1; i >= 0; --i) out += kDigits[(code >> (4 * i)) & 0xF];
+      base::AppendHex(out, code, digits);
     }
   }
   return out + "'";

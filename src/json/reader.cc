@@ -9,6 +9,7 @@
 #include "base/double_from_chars.h"
 #include "base/hash.h"
 #include "base/simd.h"
+#include "base/strings.h"
 #include "base/text.h"
 #include "base/work_meter.h"
 #include "doc/containers.h"
@@ -50,13 +51,6 @@ struct Scratch {
 };
 
 bool IsSpace(char c) { return c == ' ' || c == '\n' || c == '\r' || c == '\t'; }
-
-int HexDigit(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return -1;
-}
 
 void AppendRepaired(std::string_view text, std::string* out) {
   if (base::IsValidUtf8(text)) {
@@ -391,7 +385,7 @@ bool Reader::DecodeEscape() {
   }
   char32_t rune = 0;
   for (int i = 0; i < 4; ++i, ++p_) {
-    const int digit = p_ == end_ ? -1 : HexDigit(*p_);
+    const int digit = p_ == end_ ? -1 : base::HexValue(*p_);
     if (digit < 0) {
       FailInside("in \\u hexadecimal character escape");
       return false;
@@ -402,7 +396,7 @@ bool Reader::DecodeEscape() {
     char32_t low = 0;
     bool is_pair = rune < 0xDC00 && end_ - p_ >= 6 && p_[0] == '\\' && p_[1] == 'u';
     for (int i = 2; is_pair && i < 6; ++i) {
-      const int digit = HexDigit(p_[i]);
+      const int digit = base::HexValue(p_[i]);
       is_pair = digit >= 0;
       low = low * 16 + static_cast<char32_t>(digit);
     }

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "analysis/keys.h"
-#include "base/text.h"
+#include "base/strings.h"
 #include "doc/accessors.h"
 #include "guide/cel_trees.h"
 #include "guide/error_help.h"
@@ -28,10 +28,6 @@
 
 namespace portcullis::mistakes {
 namespace {
-
-bool IsVariableNameChar(char c) {
-  return c == '_' || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || base::IsDigit(c);
-}
 
 // Adds the path, such as "variables.name", of each variable that an expression or a template below
 // `value` reads. The YAML and JSON readers limit the depth of the recursion.
@@ -53,7 +49,7 @@ void AddVariableReads(const doc::Value& value, std::set<std::string>& reads) {
   }
   for (std::size_t at = text.find(kPrefix); at != text.npos;) {
     std::size_t end = at + kPrefix.size();
-    while (end < text.size() && IsVariableNameChar(text[end])) ++end;
+    while (end < text.size() && base::IsWordCharacter(text[end])) ++end;
     reads.emplace(text.substr(at, end - at));
     at = text.find(kPrefix, end);
   }

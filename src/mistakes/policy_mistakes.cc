@@ -8,11 +8,11 @@
 #include <string>
 #include <utility>
 
-#include "absl/strings/str_replace.h"
 #include "analysis/analysis.h"
 #include "autogen/classic.h"
 #include "autogen/failing_patches.h"
 #include "base/join.h"
+#include "base/strings.h"
 #include "base/text.h"
 #include "cel/syntax/parser.h"
 #include "doc/accessors.h"
@@ -461,7 +461,7 @@ class MistakeFinder {
       const std::string meant = "request." + name;
       const std::string variable = guide::VariableForMetadata(name);
       const std::string corrected =
-          Replaced(text.text, "request.object.metadata." + name, variable);
+          base::ReplaceAll(text.text, "request.object.metadata." + name, variable);
       if (has_cel && text.is_cel()) {
         cel::Ast ast;
         if (!guide::ParseAnyCel(text.text, ast)) return;
@@ -536,14 +536,16 @@ class MistakeFinder {
         continue;
       return Add(text.path, "`{{@}}` in a list reads the same item for every item that matches",
                  "use `foreach` with `list: " + list + "`, and write `" +
-                     LineOf(text, Replaced(text.text, hole.text, "{{ " + element + " }}")) + "`");
+                     LineOf(text, base::ReplaceAll(text.text, hole.text, "{{ " + element + " }}")) +
+                     "`");
     }
   }
 
   void ClassicPatch(const PolicyText& text, const Members& object) {
     // Replace each variable with a plain word, so that the patch parses as YAML.
     std::string plain(text.text);
-    for (const std::string& hole : HolesOf(text.text)) plain = Replaced(plain, hole, "INDEX");
+    for (const std::string& hole : HolesOf(text.text))
+      plain = base::ReplaceAll(plain, hole, "INDEX");
     const base::Result<Value> patch = yaml::Parse(arena_.CopyString(plain), arena_);
     if (!patch.ok() || !patch->is_list()) return;
     for (const Value& operation : patch->as_list()) {
@@ -555,10 +557,6 @@ class MistakeFinder {
             "write `" + member + ": " + *meant + "`");
       }
     }
-  }
-
-  static std::string Replaced(std::string_view text, std::string_view from, std::string_view to) {
-    return absl::StrReplaceAll(std::string(text), {{std::string(from), std::string(to)}});
   }
 
   // Returns the YAML line of `text` with `value` in place of its string.

@@ -2,6 +2,7 @@
 #include <array>
 #include <vector>
 
+#include "base/strings.h"
 #include "base/work_meter.h"
 #include "go/text.h"
 #include "go/time.h"
@@ -190,16 +191,10 @@ std::vector<std::string> FindAtomics(const TypeRef& type, const doc::Value& valu
 
 namespace {
 
-constexpr std::string_view kHexDigits = "0123456789abcdef";
-
 std::string Hex(std::uint64_t number) {
-  std::string digits;
-  do {
-    digits += kHexDigits[number % 16];
-    number /= 16;
-  } while (number != 0);
-  std::reverse(digits.begin(), digits.end());
-  return "0x" + digits;
+  std::string out = "0x";
+  base::AppendHex(out, number);
+  return out;
 }
 
 // fmt prints maps in the order of their keys.

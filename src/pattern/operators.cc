@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "base/hash.h"
+#include "base/strings.h"
 #include "base/temporary_memory.h"
 #include "base/work_meter.h"
 #include "doc/expansion.h"
@@ -43,12 +44,6 @@ constexpr OperatorName kOperatorNames[] = {
     {"DurationLessThan", Operator::kDurationLessThan},
     {"DurationLessThanOrEquals", Operator::kDurationLessThanOrEquals},
 };
-
-bool SameLetters(std::string_view a, std::string_view b) {
-  const auto fold = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(),
-                    [&](char x, char y) { return fold(x) == fold(y); });
-}
 
 // ---- order ----------------------------------------------------------------------------------
 
@@ -364,7 +359,7 @@ std::optional<Operator> ParseOperator(std::string_view name) {
     if (known.name == name) return known.op;
   }
   for (const OperatorName& known : kOperatorNames) {
-    if (!SameLetters(known.name, name)) continue;
+    if (!base::EqualsIgnoringCase(known.name, name)) continue;
     return known.op < Operator::kGreaterThan ? known.op : Operator::kNever;
   }
   return std::nullopt;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/strings.h"
 #include "base/work_meter.h"
 #include "doc/edit.h"
 #include "patch/strategic_merge.h"
@@ -17,11 +18,9 @@ constexpr std::string_view kName = "name";
 // Whether a name, taken for a pattern, means itself and nothing else. One that begins with a letter
 // is neither a number nor an amount nor a time.
 bool MeansItself(std::string_view name) {
-  const auto is_letter = [](char c) { return (c | 0x20) >= 'a' && (c | 0x20) <= 'z'; };
-  return !name.empty() && is_letter(name.front()) &&
-         std::all_of(name.begin(), name.end(), [&](char c) {
-           return is_letter(c) || (c >= '0' && c <= '9') || c == '-' || c == '.' || c == '_';
-         });
+  return !name.empty() && base::IsLetter(name.front()) &&
+         std::all_of(name.begin(), name.end(),
+                     [](char c) { return base::IsAlnum(c) || c == '-' || c == '.' || c == '_'; });
 }
 
 }  // namespace

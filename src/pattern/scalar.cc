@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "base/strings.h"
 #include "base/text.h"
 #include "base/work_meter.h"
 #include "go/text.h"
@@ -17,14 +18,6 @@ namespace {
 using doc::Value;
 
 constexpr double kInt64End = 9223372036854775808.0;  // 2^63
-
-std::string_view TrimBlanks(std::string_view text) {
-  while (text.starts_with(' ')) text.remove_prefix(1);
-  while (text.ends_with(' ')) text.remove_suffix(1);
-  return text;
-}
-
-bool IsLetter(char c) { return (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z'); }
 
 // The length of the end of a range that `text` begins with: "-1.5Gi"; 0 if there is none.
 std::size_t BoundSize(std::string_view text) {
@@ -40,7 +33,7 @@ std::size_t BoundSize(std::string_view text) {
     ++at;
     if (!skip(base::IsDigit)) at = whole;
   }
-  skip(IsLetter);
+  skip(base::IsLetter);
   return at;
 }
 
@@ -102,7 +95,7 @@ class TermReader {
     if (done_ || !base::CountWork(0)) return false;
     const std::size_t end = rest_.find_first_of("|&");
     if (!base::CountWork(std::min(end, rest_.size()))) return false;
-    term = Term::Of(TrimBlanks(rest_.substr(0, end)));
+    term = Term::Of(base::Trim(rest_.substr(0, end), " "));
     done_ = end == std::string_view::npos;
     term.closes = done_ || rest_[end] == '|';
     if (!done_) rest_.remove_prefix(end + 1);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/strings.h"
 #include "base/work_meter.h"
 #include "go/text.h"
 #include "podsecurity/probe.h"
@@ -39,22 +40,11 @@ std::string_view TemplatePrefix(std::string_view kind) {
   return {};
 }
 
-std::string ReplaceAll(std::string_view text, std::string_view from, std::string_view to) {
-  std::string out;
-  for (std::size_t at = 0;;) {
-    const std::size_t next = text.find(from, at);
-    out += text.substr(at, next - at);
-    if (next == std::string_view::npos) return out;
-    out += to;
-    at = next + from.size();
-  }
-}
-
 // Kyverno replaces words of the path, and the second word for every kind.
 std::string ShownPath(std::string_view kind, std::string_view path) {
   std::string to(TemplatePrefix(kind));
   to += "spec";
-  return ReplaceAll(ReplaceAll(path, "spec", to), "metadata", "spec.template.metadata");
+  return base::ReplaceAll(base::ReplaceAll(path, "spec", to), "metadata", "spec.template.metadata");
 }
 
 // The containers that the sentence of a violation names before "must", as Kyverno reads it.

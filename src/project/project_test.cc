@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "base/strings.h"
 #include "project/discovery/found_files.h"
 #include "project/files/file_kind.h"
 #include "project/files/ignore_rules.h"
@@ -103,7 +104,7 @@ TEST(IgnoreRulesTest, ReadsPatternsAsGitDoes) {
   };
   for (const Case& c : kCases) {
     IgnoreRules rules;
-    for (const std::string_view line : Split(c.rules, '\n')) rules.AddLine(line);
+    for (const std::string_view line : base::SplitNonEmpty(c.rules, '\n')) rules.AddLine(line);
     const IgnoreRules::Verdict verdict = rules.Judge(c.path, c.is_folder);
     const char got = verdict == IgnoreRules::Verdict::kIgnored ? 'i'
                      : verdict == IgnoreRules::Verdict::kKept  ? 'k'

@@ -9,6 +9,7 @@
 
 #include "base/join.h"
 #include "base/output_file.h"
+#include "base/strings.h"
 #include "go/text.h"
 #include "project/coverage/chart_coverage.h"
 #include "project/coverage/flux_paths.h"
@@ -47,7 +48,7 @@ bool MayRedirectChildren(const input::Document& release, std::span<const Outside
 std::vector<std::string> EmptySubmodulesOf(const std::string& repository) {
   std::vector<std::string> empty;
   const std::string text = FileText(repository + "/.gitmodules");
-  for (const std::string_view line : Split(text, '\n')) {
+  for (const std::string_view line : base::SplitNonEmpty(text, '\n')) {
     const std::size_t equals = line.find('=');
     if (equals == std::string_view::npos || go::TrimSpace(line.substr(0, equals)) != "path")
       continue;

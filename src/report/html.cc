@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/arena.h"
+#include "base/strings.h"
 #include "functions/crypto.h"
 #include "go/encoding.h"
 #include "report/findings.h"
@@ -24,10 +25,9 @@ using policy::Outcome;
 std::string Allowed(std::string_view text) {
   const auto digest = functions::Sha256(text);
   const std::string_view digits = digest.view();
-  const auto nibble = [](char c) { return c <= '9' ? c - '0' : c - 'a' + 10; };
   std::string bytes;
   for (std::size_t i = 0; i + 1 < digits.size(); i += 2) {
-    bytes += static_cast<char>(nibble(digits[i]) * 16 + nibble(digits[i + 1]));
+    bytes += static_cast<char>(base::HexValue(digits[i]) * 16 + base::HexValue(digits[i + 1]));
   }
   return "'sha256-" + go::Base64Encode(bytes) + "'";
 }

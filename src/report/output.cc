@@ -8,6 +8,7 @@
 #include "base/hash.h"
 #include "base/platform.h"
 #include "base/progress_counter.h"
+#include "base/strings.h"
 #include "base/text.h"
 #include "json/json.h"
 
@@ -175,21 +176,17 @@ bool IsActive(char32_t c) {
 
 void AppendVisible(char32_t c, std::string& out) {
   if (base::AppendEscape(c, "abfnrtv", out)) return;
-  constexpr char kDigits[] = "0123456789abcdef";
-  const int digits = c < 0x80 ? 2 : 4;
   out += c < 0x80 ? "\\x" : "\\u";
-  for (int shift = 4 * (digits - 1); shift >= 0; shift -= 4) out += kDigits[(c >> shift) & 0xFU];
+  base::AppendHex(out, c, c < 0x80 ? 2 : 4);
 }
-
-bool IsLetter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
 
 // `::word ...::` at the start of a line, `##[word]` and `##word[...]` anywhere: commands of GitHub,
 // Azure Pipelines and TeamCity. `rest` begins at the sign.
 bool IsCommand(std::string_view rest, bool at_start) {
-  if (at_start && rest.starts_with("::") && rest.size() > 2 && IsLetter(rest[2])) return true;
+  if (at_start && rest.starts_with("::") && rest.size() > 2 && base::IsLetter(rest[2])) return true;
   if (!rest.starts_with("##")) return false;
   std::size_t at = 2;
-  while (at < rest.size() && IsLetter(rest[at])) ++at;
+  while (at < rest.size() && base::IsLetter(rest[at])) ++at;
   return at < rest.size() && rest[at] == '[';
 }
 
@@ -277,9 +274,8 @@ std::string JsonText(const doc::Value& value, int indent) {
     const base::Rune rune = base::DecodeRune(text, at);
     if (IsActive(rune.code)) {
       out.append(text, done, at - done);
-      constexpr char kDigits[] = "0123456789abcdef";
       out += "\\u";
-      for (int shift = 12; shift >= 0; shift -= 4) out += kDigits[(rune.code >> shift) & 0xFU];
+      base::AppendHex(out, rune.code, 4);
       done = at + rune.size;
     }
     at += rune.size;

@@ -5,6 +5,7 @@
 #include <tuple>
 #include <vector>
 
+#include "base/strings.h"
 #include "doc/accessors.h"
 #include "doc/edit.h"
 #include "schema/schema.h"
@@ -113,10 +114,7 @@ base::ErrorList TypeTable::AddCrd(const doc::Value& crd) {
   if (const doc::Value* conversion = spec->Find("conversion"))
     shared.has_conversion_webhook = conversion->StringAt("strategy") == "Webhook";
   shared.namespaced = spec->StringAt("scope") == "Namespaced";
-  std::string singular(names->StringAt("singular", shared.kind));
-  std::transform(singular.begin(), singular.end(), singular.begin(),
-                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
-  shared.singular = arena_.CopyString(singular);
+  shared.singular = arena_.CopyString(base::Lower(names->StringAt("singular", shared.kind)));
   shared.verbs = kVerbCreate | kVerbDelete | kVerbDeleteCollection | kVerbGet | kVerbList |
                  kVerbPatch | kVerbUpdate | kVerbWatch;
   Require(shared.group, "spec.group", errors);

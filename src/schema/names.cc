@@ -1,5 +1,6 @@
 #include "schema/names.h"
 
+#include "base/strings.h"
 #include "base/text.h"
 
 #include <algorithm>
@@ -47,9 +48,7 @@ constexpr char kLabelValueMessage[] =
 #undef PC_DNS_LABEL
 #undef PC_QUALIFIED
 
-bool IsLowerAlpha(char c) { return c >= 'a' && c <= 'z'; }
-bool IsLowerAlnum(char c) { return IsLowerAlpha(c) || base::IsDigit(c); }
-bool IsAlnum(char c) { return IsLowerAlnum(c) || (c >= 'A' && c <= 'Z'); }
+bool IsLowerAlnum(char c) { return base::IsLower(c) || base::IsDigit(c); }
 
 bool HasLabelShape(std::string_view text) {
   return !text.empty() && IsLowerAlnum(text.front()) && IsLowerAlnum(text.back()) &&
@@ -66,13 +65,13 @@ bool HasSubdomainShape(std::string_view text) {
 }
 
 bool HasDns1035Shape(std::string_view text) {
-  return HasLabelShape(text) && IsLowerAlpha(text.front());
+  return HasLabelShape(text) && base::IsLower(text.front());
 }
 
 bool HasNameShape(std::string_view text) {
-  return !text.empty() && IsAlnum(text.front()) && IsAlnum(text.back()) &&
+  return !text.empty() && base::IsAlnum(text.front()) && base::IsAlnum(text.back()) &&
          std::all_of(text.begin(), text.end(),
-                     [](char c) { return IsAlnum(c) || c == '-' || c == '_' || c == '.'; });
+                     [](char c) { return base::IsAlnum(c) || c == '-' || c == '_' || c == '.'; });
 }
 
 std::string LengthMessage(std::size_t limit, std::string_view unit) {
@@ -185,7 +184,7 @@ bool IsLabelValue(std::string_view text) {
 }
 bool IsCIdentifier(std::string_view text) {
   return !text.empty() && !base::IsDigit(text.front()) &&
-         std::all_of(text.begin(), text.end(), [](char c) { return IsAlnum(c) || c == '_'; });
+         std::all_of(text.begin(), text.end(), [](char c) { return base::IsAlnum(c) || c == '_'; });
 }
 
 }  // namespace portcullis::schema

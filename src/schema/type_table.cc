@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "base/hash.h"
+#include "base/strings.h"
 #include "base/text.h"
 #include "schema/schema.h"
 #include "schema/version_table.h"
@@ -70,16 +71,10 @@ std::span<const Kind> BuiltinNamed(std::string_view kind) {
                                static_cast<std::size_t>(last - first));
 }
 
-bool EqualsIgnoringCase(std::string_view a, std::string_view b) {
-  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
-  return a.size() == b.size() && std::equal(a.begin(), a.end(), b.begin(),
-                                            [&](char x, char y) { return lower(x) == lower(y); });
-}
-
 bool HasShortName(std::string_view names, std::string_view name) {
   while (!names.empty()) {
     const std::size_t comma = names.find(',');
-    if (EqualsIgnoringCase(names.substr(0, comma), name)) return true;
+    if (base::EqualsIgnoringCase(names.substr(0, comma), name)) return true;
     if (comma == std::string_view::npos) return false;
     names.remove_prefix(comma + 1);
   }
@@ -88,8 +83,9 @@ bool HasShortName(std::string_view names, std::string_view name) {
 
 bool IsCalled(const Kind& kind, std::string_view name) {
   return !kind.plural.empty() &&
-         (EqualsIgnoringCase(kind.plural, name) || EqualsIgnoringCase(kind.kind, name) ||
-          EqualsIgnoringCase(kind.singular, name) || HasShortName(kind.short_names, name));
+         (base::EqualsIgnoringCase(kind.plural, name) ||
+          base::EqualsIgnoringCase(kind.kind, name) ||
+          base::EqualsIgnoringCase(kind.singular, name) || HasShortName(kind.short_names, name));
 }
 
 }  // namespace
@@ -248,7 +244,7 @@ std::string_view TypeTable::ClosestKind(std::string_view kind, std::string_view 
     names.push_back(k.kind);
   });
   for (const std::string_view name : names) {
-    if (EqualsIgnoringCase(name, kind)) return name;
+    if (base::EqualsIgnoringCase(name, kind)) return name;
   }
   return base::ClosestName(kind, names);
 }

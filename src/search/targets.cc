@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/strings.h"
 #include "engine/manifest.h"
 
 namespace portcullis::search {
@@ -79,7 +80,7 @@ class TargetFinder {
     }
     if (plural.ends_with("ies")) plural.replace(plural.size() - 3, 3, "y");
     if (plural.ends_with('s')) plural.resize(plural.size() - (plural.ends_with("sses") ? 2 : 1));
-    if (!plural.empty() && plural[0] >= 'a') plural[0] = static_cast<char>(plural[0] - 'a' + 'A');
+    if (!plural.empty()) plural[0] = base::Upper(plural[0]);
     return plural;
   }
 

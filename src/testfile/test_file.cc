@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "base/join.h"
+#include "base/strings.h"
 #include "base/text.h"
 #include "doc/path.h"
 #include "go/unix_time.h"
@@ -243,13 +244,6 @@ namespace {
 
 using doc::Value;
 
-char Lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
-
-bool SameFolded(std::string_view a, std::string_view b) {
-  return a.size() == b.size() && std::equal(a.begin(), a.end(), b.begin(),
-                                            [](char x, char y) { return Lower(x) == Lower(y); });
-}
-
 std::string_view KindOf(const Value& value) {
   if (value.is_map()) return "an object";
   if (value.is_list()) return "a list";
@@ -290,7 +284,7 @@ const Value* Fields::Take(std::string_view name) {
   const Value* found = nullptr;
   for (std::size_t i = 0; i < entries.size(); ++i) {
     const std::string_view key = entries[i].key.as_string();
-    if (used_[i] || !SameFolded(key, name)) continue;
+    if (used_[i] || !base::EqualsIgnoringCase(key, name)) continue;
     // The spelling of the schema wins over others that Go would take as well.
     if (found == nullptr || key == name) found = &entries[i].value;
     used_[i] = true;
@@ -407,7 +401,7 @@ std::vector<std::pair<std::string, std::string>> Fields::TextMap(std::string_vie
 bool Fields::Has(std::string_view name) {
   const auto entries = object_.as_map();
   return std::any_of(entries.begin(), entries.end(), [&](const doc::MapEntry& entry) {
-    return SameFolded(entry.key.as_string(), name) && !entry.value.is_null();
+    return base::EqualsIgnoringCase(entry.key.as_string(), name) && !entry.value.is_null();
   });
 }
 

@@ -6,6 +6,8 @@
 #include <charconv>
 #include <utility>
 
+#include "base/strings.h"
+
 namespace portcullis::transport {
 namespace {
 
@@ -22,12 +24,6 @@ bool HasPlainLines(std::string_view head) {
     if (at + 1 < head.size() && (head[at + 1] == ' ' || head[at + 1] == '\t')) return false;
   }
   return true;
-}
-
-bool SameWord(std::string_view text, std::string_view lower) {
-  return std::equal(text.begin(), text.end(), lower.begin(), lower.end(), [](char a, char b) {
-    return (a >= 'A' && a <= 'Z' ? static_cast<char>(a + ('a' - 'A')) : a) == b;
-  });
 }
 
 std::string_view Trimmed(std::string_view text) {
@@ -64,9 +60,10 @@ struct HttpReader::Parser {
     // What follows a body in chunks is no header.
     if (self.head_done) return 0;
     const std::string_view value = Trimmed({at, size});
-    if (SameWord(self.name, "content-type")) self.request->content_type = value;
-    if (SameWord(self.name, "traceparent")) self.request->traceparent = value;
-    if (SameWord(self.name, "expect")) self.expects_continue = SameWord(value, "100-continue");
+    if (base::EqualsIgnoringCase(self.name, "content-type")) self.request->content_type = value;
+    if (base::EqualsIgnoringCase(self.name, "traceparent")) self.request->traceparent = value;
+    if (base::EqualsIgnoringCase(self.name, "expect"))
+      self.expects_continue = base::EqualsIgnoringCase(value, "100-continue");
     return 0;
   }
   static int OnHeadComplete(llhttp_t* state) {

@@ -5,6 +5,7 @@
 
 #include "base/join.h"
 #include "base/shorten.h"
+#include "base/strings.h"
 #include "go/text.h"
 #include "json/json.h"
 
@@ -76,15 +77,6 @@ bool IsOneOf(std::string_view word, std::string_view words) {
       return true;
   }
   return false;
-}
-
-std::vector<std::string_view> Split(std::string_view text, char separator) {
-  std::vector<std::string_view> parts;
-  AnyPart(text, separator, [&](std::string_view part) {
-    parts.push_back(part);
-    return false;
-  });
-  return parts;
 }
 
 Node Node::Key(std::string_view key) const { return Child(Style::kKey, key, 0, value_.Find(key)); }
@@ -208,7 +200,7 @@ void Node::InvalidFor(const std::vector<std::string>& details) const {
 void Node::NotSupported(std::string_view values) const {
   const auto quote = [](std::string_view text) { return go::GoQuote(text); };
   Report(Reason::kNotSupported, Shown(),
-         "supported values: " + base::Join(Split(values), ", ", quote));
+         "supported values: " + base::Join(base::Split(values, ' '), ", ", quote));
 }
 
 void Node::Duplicate() const { Report(Reason::kDuplicate, Shown(), {}); }

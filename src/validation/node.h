@@ -190,7 +190,6 @@ std::string_view JsonTypeName(const doc::Value& value);
 
 // Returns true if `word` is among the space-separated `words`.
 bool IsOneOf(std::string_view word, std::string_view words);
-std::vector<std::string_view> Split(std::string_view text, char separator = ' ');
 
 // Concatenates strings and integers into one string.
 template <typename... Parts>

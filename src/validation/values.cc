@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/join.h"
+#include "base/strings.h"
 #include "base/text.h"
 #include "go/regex.h"
 #include "go/text.h"
@@ -12,8 +13,6 @@
 
 namespace portcullis::validation {
 namespace {
-
-bool IsLowercase(char c) { return c >= 'a' && c <= 'z'; }
 
 bool IsPercent(std::string_view text) {
   return text.size() > 1 && text.back() == '%' &&
@@ -63,10 +62,7 @@ void KindName(const Node& node) {
 
 void ConfigKey(const Node& node) {
   const std::string_view key = node.Text();
-  const auto allowed = [](char c) {
-    return IsLowercase(c) || (c >= 'A' && c <= 'Z') || base::IsDigit(c) || c == '-' || c == '_' ||
-           c == '.';
-  };
+  const auto allowed = [](char c) { return base::IsAlnum(c) || c == '-' || c == '_' || c == '.'; };
   if (key.size() > 253) node.Invalid("must be no more than 253 characters");
   if (key.empty() || !std::ranges::all_of(key, allowed)) {
     node.Invalid(
@@ -80,11 +76,11 @@ void ConfigKey(const Node& node) {
 
 void PortName(const Node& node) {
   const std::string_view name = node.Text();
-  const auto allowed = [](char c) { return IsLowercase(c) || base::IsDigit(c) || c == '-'; };
+  const auto allowed = [](char c) { return base::IsLower(c) || base::IsDigit(c) || c == '-'; };
   if (name.size() > 15) node.Invalid("must be no more than 15 characters");
   if (name.empty() || !std::ranges::all_of(name, allowed))
     node.Invalid("must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)");
-  if (std::ranges::none_of(name, IsLowercase))
+  if (std::ranges::none_of(name, base::IsLower))
     node.Invalid("must contain at least one letter (a-z)");
   if (HasPart(name, "--")) node.Invalid("must not contain consecutive hyphens");
   if (name.starts_with('-') || name.ends_with('-'))
@@ -236,7 +232,7 @@ void UniqueItems(const Node& list) {
 
 void ForbidFields(const Node& node, std::string_view fields, std::string_view detail) {
   if (node.CountSet(fields) == 0) return;
-  for (const std::string_view field : Split(fields)) {
+  for (const std::string_view field : base::Split(fields, ' ')) {
     if (node[field]) node[field].Forbidden(detail);
   }
 }
@@ -244,7 +240,7 @@ void ForbidFields(const Node& node, std::string_view fields, std::string_view de
 void OneType(const Node& node, std::string_view fields, std::string_view what) {
   if (node.CountSet(fields) == 1) return;
   bool found = false;
-  for (const std::string_view field : Split(fields)) {
+  for (const std::string_view field : base::Split(fields, ' ')) {
     if (!node[field] || !std::exchange(found, true)) continue;
     node[field].DropErrors();
     node[field].Forbidden(Cat("may not specify more than 1 ", what, " type"));

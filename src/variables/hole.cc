@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/shorten.h"
+#include "base/strings.h"
 #include "base/text.h"
 #include "doc/edit.h"
 #include "doc/expansion.h"
@@ -18,11 +19,8 @@ using doc::Value;
 using jmespath::Answer;
 using jmespath::Expression;
 
-bool IsWordCharacter(char c) {
-  return base::IsDigit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
-}
 bool IsWordPart(std::string_view text) {
-  return std::all_of(text.begin(), text.end(), IsWordCharacter);
+  return std::all_of(text.begin(), text.end(), base::IsWordCharacter);
 }
 bool IsWord(std::string_view text) {
   return !text.empty() && !base::IsDigit(text.front()) && IsWordPart(text);
@@ -185,8 +183,8 @@ void HoleCode::FindPlaces() {
     }
     const std::string& next = parts_[i + 1].text;
     const bool touches_hole = (i != 0 && text.empty()) || (next.empty() && i + 1 < inner_.size());
-    if (touches_hole || (!text.empty() && IsWordCharacter(text.back())) ||
-        (!next.empty() && IsWordCharacter(next.front()))) {
+    if (touches_hole || (!text.empty() && base::IsWordCharacter(text.back())) ||
+        (!next.empty() && base::IsWordCharacter(next.front()))) {
       place = Place::kWord;
       continue;
     }

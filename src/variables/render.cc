@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "base/shorten.h"
-#include "base/text.h"
+#include "base/strings.h"
 #include "doc/containers.h"
 #include "doc/expansion.h"
 #include "json/json.h"
@@ -18,17 +18,12 @@ constexpr json::WriteOptions kSplicedJson{
 // A value that must stay one step of a path, or one value of a query.
 std::string_view UrlPart(std::string_view text, base::Arena& arena) {
   constexpr std::string_view kKept = "-._~=,:@";
-  constexpr std::string_view kDigits = "0123456789ABCDEF";
   base::Scratch out;
   for (const char c : text) {
-    if (base::IsDigit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-        kKept.find(c) != std::string_view::npos) {
+    if (base::IsAlnum(c) || kKept.find(c) != std::string_view::npos) {
       *out += c;
     } else {
-      const auto byte = static_cast<unsigned char>(c);
-      *out += '%';
-      *out += kDigits[byte >> 4];
-      *out += kDigits[byte & 0xF];
+      base::AppendPercentEscape(*out, c);
     }
   }
   return out->size() == text.size() ? text : arena.CopyString(*out);

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_split.h"
 #include "base/text.h"
+#include "go/comma_separated.h"
 #include "go/text.h"
 #include "json/json.h"
 #include "policy/kyverno/classic/match.h"
@@ -14,17 +15,6 @@ namespace portcullis::webhooks {
 namespace {
 
 using doc::Value;
-
-std::vector<std::string_view> SplitTrimmed(std::string_view text) {
-  std::vector<std::string_view> out;
-  while (!text.empty()) {
-    const std::size_t comma = std::min(text.find(','), text.size());
-    const std::string_view item = go::TrimSpace(text.substr(0, comma));
-    if (!item.empty()) out.push_back(item);
-    text.remove_prefix(std::min(comma + 1, text.size()));
-  }
-  return out;
-}
 
 // Splits each `[kind,namespace,name]` entry into its parts. An empty part keeps its position.
 std::vector<std::vector<std::string>> FilterParts(std::string_view text) {
@@ -65,7 +55,7 @@ bool RequestFilter::IsWellFormed(std::string_view resource_filters) {
     const std::size_t close = text.find(']');
     if (close == std::string_view::npos || text.rfind('[', close) != 0) return false;
     const std::string_view entry = text.substr(1, close - 1);
-    const std::size_t parts = SplitTrimmed(entry).size();
+    const std::size_t parts = go::CommaSeparated(entry).size();
     if (parts > 3 || parts != base::CountByte(entry, ',') + 1) return false;
     text.remove_prefix(close + (text.substr(close).starts_with("],") ? 2 : 1));
   }
@@ -76,7 +66,7 @@ void RequestFilter::AddRequesters(const Value& settings) {
   for (const auto& [key, list] :
        {std::pair{"excludeUsernames", &usernames_}, std::pair{"excludeGroups", &groups_},
         std::pair{"excludeRoles", &roles_}, std::pair{"excludeClusterRoles", &cluster_roles_}}) {
-    for (const std::string_view item : SplitTrimmed(settings.StringAt(key)))
+    for (const std::string_view item : go::CommaSeparated(settings.StringAt(key)))
       list->emplace_back(item);
   }
   base::Arena arena;

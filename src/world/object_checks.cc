@@ -6,6 +6,7 @@
 
 #include "apiserver/decode.h"
 #include "base/join.h"
+#include "base/strings.h"
 #include "base/text.h"
 #include "cel/kyverno/authz.h"
 #include "doc/edit.h"
@@ -90,10 +91,7 @@ std::string NearQuantity(const Value& value) {
   while (unit.starts_with(' ')) unit.remove_prefix(1);
   if (unit.empty() || unit.size() > 9) return {};
   constexpr std::string_view kLetters = "kmgtpe";
-  const char letter = unit.front() >= 'A' && unit.front() <= 'Z'
-                          ? static_cast<char>(unit.front() - 'A' + 'a')
-                          : unit.front();
-  const std::size_t at = kLetters.find(letter);
+  const std::size_t at = kLetters.find(base::Lower(unit.front()));
   if (at == std::string_view::npos) return {};
   const std::string number(text.substr(0, end));
   const char upper = "KMGTPE"[at];

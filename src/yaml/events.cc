@@ -6,6 +6,7 @@
 #include <string>
 
 #include "base/error.h"
+#include "base/strings.h"
 #include "base/text.h"
 #include "base/work_meter.h"
 #include "doc/path.h"
@@ -372,13 +373,6 @@ bool EventReader::CheckQuoted(const Event& event) {
 
 namespace {
 
-std::string_view TrimSpace(std::string_view text) {
-  constexpr std::string_view kSpace = " \t\r\n\v\f";
-  const std::size_t from = text.find_first_not_of(kSpace);
-  if (from == std::string_view::npos) return {};
-  return text.substr(from, text.find_last_not_of(kSpace) - from + 1);
-}
-
 // Whether a second document begins inside of what ends in one LF. The parser reads only the first.
 bool HidesDocument(std::string_view text, bool has_content) {
   if (text.find("---", 1) == std::string_view::npos) return false;
@@ -401,7 +395,7 @@ base::Result<bool> Splitter::Next(Chunk* chunk) {
     const std::size_t end = line_feed == std::string_view::npos ? rest_.size() : line_feed + 1;
     const std::string_view line = rest_.substr(size, end - size);
     if (line.starts_with("---")) {
-      const std::string_view behind = TrimSpace(line.substr(3));
+      const std::string_view behind = base::Trim(line.substr(3), " \t\r\n\v\f");
       const bool is_separator = behind.empty() || behind.front() == '#';
       if (!is_separator && size == 0) {
         base::Error error(base::ErrorCode::kSyntax,

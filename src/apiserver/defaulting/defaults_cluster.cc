@@ -2,6 +2,7 @@
 
 #include "apiserver/defaulting/rules.h"
 #include "apiserver/defaulting/steps.h"
+#include "base/strings.h"
 
 namespace portcullis::apiserver {
 
@@ -50,11 +51,7 @@ void DefaultNames(Fields& names) {
   const std::string_view kind = names.GetString("kind");
   if (kind.empty()) return;
   if (names.GetString("singular").empty()) {
-    std::string singular(kind);
-    for (char& c : singular) {
-      if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    }
-    names.Set("singular", doc::MakeString(names.arena(), singular));
+    names.Set("singular", doc::MakeString(names.arena(), base::Lower(kind)));
   }
   if (names.GetString("listKind").empty()) {
     names.Set("listKind", doc::MakeString(names.arena(), std::string(kind) + "List"));

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/strings.h"
 #include "baseline/comparison.h"
 #include "baseline/digests.h"
 #include "project/findings/violations.h"
@@ -46,7 +47,7 @@ EarlierFindings::EarlierFindings(std::vector<Entry> entries, const std::string& 
     if (entry.version < 2) coarse_.insert(PolicyAndResource(id));
     Count& count = counts_[id];
     count.known += entry.count;
-    for (const std::string_view value : project::Split(entry.id.value, ' ')) {
+    for (const std::string_view value : base::SplitNonEmpty(entry.id.value, ' ')) {
       count.has_value = true;
       values_[InAnyItem(id)].emplace(value);
     }

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "absl/container/flat_hash_map.h"
+#include "base/strings.h"
 
 namespace portcullis::cel {
 
@@ -32,10 +33,6 @@ constexpr std::array<Escape, 4> kEscapes = {Escape{"__", "__underscores__"}, Esc
 bool IsReserved(std::string_view word) {
   return std::find(kSchemaTypesReserved.begin(), kSchemaTypesReserved.end(), word) !=
          kSchemaTypesReserved.end();
-}
-
-bool IsWord(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
 }
 
 bool StartsWith(std::string_view text, std::string_view prefix) {
@@ -78,7 +75,7 @@ std::string EscapeProperty(std::string_view property) {
       property.remove_prefix(escape->text.size());
       continue;
     }
-    if (!IsWord(property[0])) return {};
+    if (!base::IsWordCharacter(property[0])) return {};
     out += property[0];
     property.remove_prefix(1);
   }

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/strings.h"
 #include "base/text.h"
 #include "cel/k8s/format.h"
 #include "cel/k8s/libraries.h"
@@ -20,11 +21,7 @@ namespace {
 
 using schema::Messages;
 
-bool IsHex(char c) { return base::IsDigit(c) || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F'); }
-bool IsBase64Char(char c) {
-  return base::IsDigit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '+' ||
-         c == '/';
-}
+bool IsBase64Char(char c) { return base::IsAlnum(c) || c == '+' || c == '/'; }
 
 // Two digits of at most `limit` at the start, which are removed.
 bool TakePair(std::string_view& text, int limit) {
@@ -104,7 +101,8 @@ Messages CheckUuid(std::string_view text) {
   for (std::size_t group = 0; ok && group < std::size(kGroups); ++group) {
     if (group > 0) TakeChar(rest, '-');
     const auto length = static_cast<std::size_t>(kGroups[group]);
-    ok = rest.size() >= length && std::all_of(rest.begin(), rest.begin() + kGroups[group], IsHex);
+    ok = rest.size() >= length &&
+         std::all_of(rest.begin(), rest.begin() + kGroups[group], base::IsHexDigit);
     if (ok) rest.remove_prefix(length);
   }
   if (ok && rest.empty()) return {};

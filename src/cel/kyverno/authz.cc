@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "base/strings.h"
 #include "cel/eval/program.h"
 #include "cel/k8s/libraries.h"
 #include "cel/kyverno/libraries.h"
@@ -242,8 +243,7 @@ std::string CanonicalHeader(std::string_view name) {
   std::string out(name);
   bool first = true;
   for (char& c : out) {
-    if (first && c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
-    if (!first && c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+    c = first ? base::Upper(c) : base::Lower(c);
     first = c == '-';
   }
   return out;

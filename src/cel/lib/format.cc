@@ -4,6 +4,7 @@
 #include <charconv>
 #include <string>
 
+#include "base/strings.h"
 #include "base/text.h"
 #include "cel/check/type.h"
 #include "cel/eval/value_ops.h"
@@ -135,17 +136,14 @@ void AppendInBase(const Value& integer, unsigned base, bool upper, std::string& 
                                  static_cast<int>(base));
   if (negative) out += '-';
   for (const char* p = digits.data(); p != end.ptr; ++p) {
-    out += upper && *p >= 'a' ? static_cast<char>(*p - ('a' - 'A')) : *p;
+    out += upper ? base::Upper(*p) : *p;
   }
 }
 
 void AppendHexBytes(std::string_view bytes, bool upper, std::string& out) {
-  const std::string_view digits = upper ? "0123456789ABCDEF" : "0123456789abcdef";
-  for (const char c : bytes) {
-    const auto byte = static_cast<unsigned char>(c);
-    out += digits[byte >> 4];
-    out += digits[byte & 15];
-  }
+  const std::size_t start = out.size();
+  for (const char c : bytes) base::AppendHex(out, static_cast<unsigned char>(c), 2);
+  for (std::size_t i = start; upper && i < out.size(); ++i) out[i] = base::Upper(out[i]);
 }
 
 bool AppendRadixClause(const FormatClause& clause, const Value& value, std::string& out) {

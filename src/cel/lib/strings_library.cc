@@ -6,6 +6,7 @@
 #include <string>
 
 #include "base/find_text.h"
+#include "base/strings.h"
 #include "base/text.h"
 #include "cel/eval/value_ops.h"
 #include "cel/lib/call_support.h"
@@ -81,15 +82,11 @@ Value Join(CallContext& context, Args args) noexcept {
 }
 
 Value LowerAscii(CallContext& context, Args args) noexcept {
-  return MapAscii(context, args[0], [](char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c + ('a' - 'A')) : c;
-  });
+  return MapAscii(context, args[0], [](char c) { return base::Lower(c); });
 }
 
 Value UpperAscii(CallContext& context, Args args) noexcept {
-  return MapAscii(context, args[0], [](char c) {
-    return c >= 'a' && c <= 'z' ? static_cast<char>(c - ('a' - 'A')) : c;
-  });
+  return MapAscii(context, args[0], base::Upper);
 }
 
 Value Replace(CallContext& context, Args args) noexcept {

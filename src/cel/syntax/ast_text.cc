@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/strings.h"
 #include "base/text.h"
 #include "cel/syntax/ast.h"
 
@@ -12,20 +13,14 @@ namespace portcullis::cel {
 
 namespace {
 
-void AppendHexEscape(unsigned char c, std::string& out) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  out += "\\x";
-  out += kDigits[c >> 4];
-  out += kDigits[c & 15U];
-}
-
 std::string Quoted(std::string_view text, bool is_bytes) {
   std::string out = is_bytes ? "b\"" : "\"";
   for (const char raw : text) {
     const unsigned char c = static_cast<unsigned char>(raw);
     if (base::AppendEscape(c, "nrt\\\"", out)) continue;
     if (c < 0x20 || c == 0x7F || (is_bytes && c >= 0x80)) {
-      AppendHexEscape(c, out);
+      out += "\\x";
+      base::AppendHex(out, c, 2);
     } else {
       out += raw;
     }

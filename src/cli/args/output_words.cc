@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/join.h"
+#include "base/strings.h"
 #include "base/text.h"
 #include "cli/args/parser.h"
 #include "report/results.h"
@@ -24,10 +25,7 @@ std::string_view FormatOfFile(const std::string& path) {
   };
   std::error_code error;
   if (std::filesystem::is_directory(path, error)) return {};
-  std::string name = path;
-  std::ranges::transform(name, name.begin(), [](char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
-  });
+  const std::string name = base::Lower(path);
   for (const auto& [ending, format] : kEndings) {
     if (name.ends_with(ending)) return format;
   }

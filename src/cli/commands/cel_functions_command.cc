@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/strings.h"
 #include "cli/commands/commands.h"
 #include "doc/edit.h"
 #include "guide/functions.h"
@@ -19,19 +20,11 @@ using guide::FunctionEntry;
 
 constexpr std::size_t kMaxSignatures = 4;
 
-std::string Lower(std::string_view text) {
-  std::string out(text);
-  for (char& c : out) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return out;
-}
-
 bool Mentions(const FunctionEntry& entry, const std::string& word) {
   std::string all =
       entry.name() + "\n" + std::string(entry.note->group) + "\n" + std::string(entry.note->text);
   for (const std::string& signature : entry.signatures) all += "\n" + signature;
-  return Lower(all).find(word) != std::string::npos;
+  return base::Lower(all).find(word) != std::string::npos;
 }
 
 const char* PlaceOf(const FunctionEntry& entry) {
@@ -133,7 +126,7 @@ Value DocumentOf(const std::vector<FunctionEntry>& entries, base::Arena& arena) 
 
 int RunCelFunctions(const Args& args) {
   std::vector<FunctionEntry> entries = guide::ListFunctions();
-  const std::string word = Lower(args.cel.expression);
+  const std::string word = base::Lower(args.cel.expression);
   std::erase_if(entries, [&](const FunctionEntry& entry) { return !Mentions(entry, word); });
   if (entries.empty()) {
     report::PrintLine(

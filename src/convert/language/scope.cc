@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "base/shorten.h"
+#include "base/strings.h"
 #include "base/text.h"
 #include "convert/tree/simplify.h"
 
@@ -21,9 +22,8 @@ std::string VariableName(const std::string& prefix, std::string_view name) {
   std::string out = prefix;
   bool starts_word = !prefix.empty();
   for (const char c : name) {
-    const bool is_lower = c >= 'a' && c <= 'z';
-    if (is_lower || (c >= 'A' && c <= 'Z') || base::IsDigit(c) || c == '_') {
-      out += is_lower && starts_word ? static_cast<char>(c - 'a' + 'A') : c;
+    if (base::IsWordCharacter(c)) {
+      out += starts_word ? base::Upper(c) : c;
       starts_word = false;
     } else {
       starts_word = true;

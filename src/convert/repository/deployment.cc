@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 
+#include "base/strings.h"
 #include "convert/convert.h"
 #include "doc/accessors.h"
 #include "doc/edit.h"
@@ -43,7 +44,7 @@ bool FitsClassicObject(const project::PatchFields& patch, const input::Document&
                                               "generateExisting",
                                               "conditions",
                                               "exclude"};
-    const std::vector<std::string_view> steps = project::Split(field.pointer, '/');
+    const std::vector<std::string_view> steps = base::SplitNonEmpty(field.pointer, '/');
     return steps.size() > 1 && steps[0] == "spec" &&
            (doc::MapAt(object.root, "spec").Find(steps[1]) != nullptr ||
             std::ranges::count(kOptional, steps[1]) != 0);

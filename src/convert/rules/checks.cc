@@ -227,10 +227,4 @@ std::string OneLine(std::string_view message) {
   return out;
 }
 
-std::string ReplacedAll(std::string text, std::string_view from, std::string_view to) {
-  for (std::size_t at = 0; (at = text.find(from, at)) != std::string::npos; at += to.size())
-    text.replace(at, from.size(), to);
-  return text;
-}
-
 }  // namespace portcullis::convert

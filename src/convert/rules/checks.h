@@ -39,7 +39,6 @@ std::vector<Check> PodSecurityChecks(const doc::Value& settings, const Selection
 
 // Returns `message` on one line, as the API server requires.
 std::string OneLine(std::string_view message);
-std::string ReplacedAll(std::string text, std::string_view from, std::string_view to);
 
 }  // namespace portcullis::convert
 

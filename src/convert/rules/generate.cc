@@ -2,7 +2,6 @@
 // src/policy/kyverno/classic/generate.cc.
 
 #include <algorithm>
-#include <cctype>
 #include <functional>
 
 #include "analysis/analysis.h"
@@ -10,6 +9,7 @@
 #include "analysis/random_values.h"
 #include "base/join.h"
 #include "base/shell_word.h"
+#include "base/strings.h"
 #include "convert/language/patterns.h"
 #include "convert/rules/documents.h"
 #include "convert/rules/loops.h"
@@ -33,9 +33,7 @@ bool IsClone(const model::Generation& part) {
 // Returns `text` if it is safe as a label value or kind in a shell command, and otherwise
 // `placeholder`.
 std::string WordOr(const std::string& text, const char* placeholder) {
-  const auto is_plain = [](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '.' || c == '_' || c == '-';
-  };
+  const auto is_plain = [](char c) { return base::IsAlnum(c) || c == '.' || c == '_' || c == '-'; };
   return !text.starts_with('-') && std::ranges::all_of(text, is_plain) ? text : placeholder;
 }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/strings.h"
 #include "convert/language/patterns.h"
 #include "convert/rules/checks.h"
 #include "convert/rules/documents.h"
@@ -98,7 +99,7 @@ class JsonPatchTranslator {
   Expr KeyOf(const std::string& token) const {
     std::int64_t index = 0;
     if (go::ParseInt(token, index) == go::NumberStatus::kOk) return Int(index);
-    const std::string text = ReplacedAll(ReplacedAll(token, "~1", "/"), "~0", "~");
+    const std::string text = base::ReplaceAll(base::ReplaceAll(token, "~1", "/"), "~0", "~");
     const Cases filled = scope_.Fill(Value::String(text));
     if (ShapeOf(filled).type == Type::kInt) return ValueOf(filled);
     if (HasVariables(Value::String(text)) &&
@@ -204,7 +205,7 @@ Expr Operation(std::string_view op, const Expr& path, const Expr& value) {
 Expr Below(const Expr& path, const Expr& key) {
   const auto escaped = [](const auto& self, const Expr& text) -> Expr {
     if (text->op == Op::kString)
-      return Text(ReplacedAll(ReplacedAll(text->text, "~", "~0"), "/", "~1"));
+      return Text(base::ReplaceAll(base::ReplaceAll(text->text, "~", "~0"), "/", "~1"));
     if (text->type == Type::kInt) return ToText(text);
     if (Is(text, Op::kBinary, "+"))
       return Plus(self(self, text->args[0]), self(self, text->args[1]));

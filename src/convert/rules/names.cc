@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/text.h"
+#include "base/strings.h"
 #include "convert/rules/rule.h"
 
 namespace portcullis::convert {
@@ -17,9 +17,8 @@ namespace {
 std::string AsNamePart(std::string_view name) {
   std::string out;
   for (const char c : name) {
-    const char lower = c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
-    if ((lower >= 'a' && lower <= 'z') || base::IsDigit(lower)) {
-      out += lower;
+    if (base::IsAlnum(c)) {
+      out += base::Lower(c);
     } else if (!out.empty() && out.back() != '-') {
       out += '-';
     }

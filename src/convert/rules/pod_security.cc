@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/strings.h"
 #include "convert/language/text_tests.h"
 #include "convert/rules/authored_cel.h"
 #include "convert/rules/checks.h"
@@ -152,7 +153,7 @@ class ControlVariables {
   }
   std::string NameOf(std::string name) const {
     if (view_ != View::kOldObject) return name;
-    name[0] = static_cast<char>(name[0] - 'a' + 'A');
+    name[0] = base::Upper(name[0]);
     return "old" + name;
   }
   void Set(const std::string& name, const Expr& definition) {

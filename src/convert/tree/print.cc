@@ -7,6 +7,7 @@
 #include <map>
 
 #include "base/join.h"
+#include "base/strings.h"
 #include "base/text.h"
 
 namespace portcullis::convert {
@@ -44,8 +45,8 @@ std::string QuotedText(std::string_view text) {
   for (const char c : text) {
     if (base::AppendEscape(static_cast<unsigned char>(c), "nrt\\", out)) continue;
     if (is_control(c)) {
-      constexpr std::string_view kDigits = "0123456789abcdef";
-      out.append("\\x").append(1, kDigits[(c >> 4) & 0xF]).append(1, kDigits[c & 0xF]);
+      out += "\\x";
+      base::AppendHex(out, static_cast<unsigned char>(c), 2);
     } else {
       if (c == '\'') out += '\\';
       out += c;
@@ -324,10 +325,8 @@ class Printer {
 
 bool IsIdentifier(std::string_view name) {
   constexpr std::string_view kKeywords[] = {"in", "true", "false", "null"};
-  const auto is_part = [](char c) {
-    return c == '_' || base::IsDigit(c) || ((c | 0x20) >= 'a' && (c | 0x20) <= 'z');
-  };
-  return !name.empty() && !base::IsDigit(name[0]) && std::ranges::all_of(name, is_part) &&
+  return !name.empty() && !base::IsDigit(name[0]) &&
+         std::ranges::all_of(name, base::IsWordCharacter) &&
          std::ranges::count(kKeywords, name) == 0;
 }
 

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "base/output_file.h"
+#include "base/strings.h"
 #include "doc/path.h"
 #include "doc/value.h"
 #include "input/document_stream.h"
@@ -36,8 +37,7 @@ constexpr std::size_t kOther = ~std::size_t{0};
 std::string FileName(std::string_view name, std::string_view suffix) {
   std::string out;
   for (const char c : name) {
-    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                       c == '-' || c == '_' || (c == '.' && !out.empty());
+    const bool plain = base::IsAlnum(c) || c == '-' || c == '_' || (c == '.' && !out.empty());
     out += plain ? c : '_';
   }
   constexpr std::size_t kMaxName = 200;

@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "base/strings.h"
 #include "base/text.h"
 #include "doc/edit.h"
 #include "input/source_names.h"
@@ -84,8 +85,7 @@ std::string FieldPattern(std::string_view pointer) {
     if (step == "$patch") break;  // `$patch` replaces or deletes the whole map that contains it.
     const bool is_item = step == "-" || step.find('=') != std::string::npos ||
                          std::ranges::all_of(step, base::IsDigit);
-    for (std::size_t at = step.find("~1"); at != std::string::npos; at = step.find("~1"))
-      step.replace(at, 2, "/");
+    step = base::ReplaceAll(step, "~1", "/");
     out += is_item ? "*/" : step + "/";
   }
   return out;

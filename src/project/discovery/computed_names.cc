@@ -1,10 +1,10 @@
 #include "project/discovery/computed_names.h"
 
 #include <algorithm>
-#include <cctype>
 #include <cstddef>
 #include <filesystem>
 
+#include "base/strings.h"
 #include "base/text.h"
 #include "input/files.h"
 #include "input/template_names.h"
@@ -44,8 +44,8 @@ std::string_view StandInFor(std::string_view action) {
 std::string ReplaceComputed(std::string_view text) {
   std::string out;
   while (!text.empty()) {
-    const bool is_alias = out.ends_with(' ') && text.size() > 1 && text[0] == '*' &&
-                          std::isalpha(static_cast<unsigned char>(text[1])) != 0;
+    const bool is_alias =
+        out.ends_with(' ') && text.size() > 1 && text[0] == '*' && base::IsLetter(text[1]);
     const std::size_t length = is_alias ? 0 : ComputedLength(text);
     out += length == 0 ? text.substr(0, 1) : StandInFor(text.substr(0, length));
     text.remove_prefix(std::max<std::size_t>(length, 1));
@@ -53,11 +53,7 @@ std::string ReplaceComputed(std::string_view text) {
   return out;
 }
 
-std::string WithStars(std::string text) {
-  for (std::size_t at = text.find(kPlaceholder); at != text.npos; at = text.find(kPlaceholder, at))
-    text.replace(at, kPlaceholder.size(), "*");
-  return text;
-}
+std::string WithStars(std::string_view text) { return base::ReplaceAll(text, kPlaceholder, "*"); }
 
 // Returns true if the file may hold Helm values, rather than manifests or Kustomize, chart or
 // Portcullis configuration.
@@ -76,8 +72,8 @@ bool HoldsValues(Graph& graph, const std::string& file) {
 std::string WithPlaceholders(std::string_view text) {
   const std::string replaced = ReplaceComputed(text);
   std::string out;
-  for (const std::string_view line : Split(replaced, '\n')) {
-    if (WithStars(std::string(line)).find_first_not_of("* \t\r") != std::string::npos)
+  for (const std::string_view line : base::SplitNonEmpty(replaced, '\n')) {
+    if (WithStars(line).find_first_not_of("* \t\r") != std::string::npos)
       out.append(line).append("\n");
   }
   return out;

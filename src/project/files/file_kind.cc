@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <span>
 
+#include "base/strings.h"
 #include "base/text.h"
 #include "project/system/paths.h"
 #include "yaml/line_breaks.h"
@@ -18,8 +19,7 @@ constexpr const char* kNotRendered = "template that was not rendered";
 constexpr const char* kNotText = "binary file";
 
 bool IsKeyCharacter(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || base::IsDigit(c) || c == '_' ||
-         c == '-' || c == '.' || c == '$' || c == '/';
+  return base::IsWordCharacter(c) || c == '-' || c == '.' || c == '$' || c == '/';
 }
 
 // The key of `key: value`, of `"key": value` and of `'key': value` at the start of `text`; empty if
@@ -49,7 +49,7 @@ void AddBlockKeys(std::string_view text, std::vector<std::string>& keys) {
   std::size_t margin = kUnknown;
   std::size_t item_margin = kUnknown;
   std::string_view parent;  // the last outermost key, whose list may be written without indentation
-  for (const std::string_view line : Split(text, '\n')) {
+  for (const std::string_view line : base::SplitNonEmpty(text, '\n')) {
     if (line.starts_with("---")) parent = {};
     std::size_t start = line.find_first_not_of(kBlanks);
     if (start == std::string_view::npos || line[start] == '#' || line.starts_with("---") ||
@@ -154,7 +154,7 @@ template <typename Fits>
 bool AnyLineOfSyntax(std::string_view text, const Fits& fits) {
   constexpr std::size_t kOutside = ~std::size_t{0};
   std::size_t scalar = kOutside;  // indentation of the key whose literal text is going on
-  for (const std::string_view line : Split(text, '\n')) {
+  for (const std::string_view line : base::SplitNonEmpty(text, '\n')) {
     const std::size_t start = line.find_first_not_of(kBlanks);
     if (start == line.npos || (scalar != kOutside && start > scalar)) continue;
     if (fits(line.substr(start))) return true;
@@ -204,7 +204,8 @@ std::string Describe(std::string_view path, std::span<const std::string> keys) {
   const std::string_view name = path.substr(path.rfind('/') + 1);
   for (const KnownFile& file : kKnownFiles) {
     if (!name.starts_with(file.name)) continue;
-    if (file.keys.empty() || std::ranges::find_first_of(keys, Split(file.keys, ' ')) != keys.end())
+    if (file.keys.empty() ||
+        std::ranges::find_first_of(keys, base::SplitNonEmpty(file.keys, ' ')) != keys.end())
       return std::string(file.description);
   }
   return keys.empty() ? kNotAMapping : kNotAnObject;
@@ -249,7 +250,7 @@ bool LooksLikePolicy(std::string_view text) {
       text.find("\nitems:") != std::string_view::npos ||
       (!text.starts_with("apiVersion") && text.find("\napiVersion") == std::string_view::npos &&
        HasObjectMembers(OuterKeys(text), true));
-  return std::ranges::any_of(Split(text, '\n'), [&](std::string_view line) {
+  return std::ranges::any_of(base::SplitNonEmpty(text, '\n'), [&](std::string_view line) {
     line = line.substr(0, line.find('#'));
     const auto value_of = [&](std::string_view key) {
       const std::size_t at = line.find(key);
@@ -269,7 +270,7 @@ bool LooksLikePolicy(std::string_view text) {
 std::multiset<std::string_view> KindsInTemplate(std::string_view text) {
   constexpr std::string_view kKey = "kind:";
   std::multiset<std::string_view> kinds;
-  for (std::string_view line : Split(text, '\n')) {
+  for (std::string_view line : base::SplitNonEmpty(text, '\n')) {
     if (!line.starts_with(kKey) || line.find("{{") != std::string_view::npos) continue;
     line.remove_prefix(std::min(line.find_first_not_of(" \"'", kKey.size()), line.size()));
     kinds.insert(line.substr(0, line.find_first_of(" \"'\r")));

@@ -3,6 +3,7 @@
 #include <fnmatch.h>
 #include <span>
 
+#include "base/strings.h"
 #include "project/system/paths.h"
 
 namespace portcullis::project {
@@ -11,7 +12,7 @@ namespace {
 constexpr std::string_view kAnyFolders = "**";
 
 std::vector<std::string> SplitPath(std::string_view path) {
-  const std::vector<std::string_view> segments = Split(path, '/');
+  const std::vector<std::string_view> segments = base::SplitNonEmpty(path, '/');
   return {segments.begin(), segments.end()};
 }
 

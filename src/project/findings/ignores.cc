@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/join.h"
+#include "base/strings.h"
 #include "base/text.h"
 #include "doc/path.h"
 #include "input/files.h"
@@ -19,11 +20,7 @@ constexpr std::string_view kBecause = " because ";
 constexpr std::string_view kAnnotation = "portcullis/ignore";
 constexpr std::string_view kSpaces = " \t\r";
 
-std::string_view Trimmed(std::string_view text) {
-  const std::size_t start = text.find_first_not_of(kSpaces);
-  if (start == std::string_view::npos) return {};
-  return text.substr(start, text.find_last_not_of(kSpaces) - start + 1);
-}
+std::string_view Trimmed(std::string_view text) { return base::Trim(text, kSpaces); }
 
 // What follows the mark at `at`, as in `portcullis:ignore` and `portcullis: ignore`; nothing if
 // it is no ignore.
@@ -72,7 +69,7 @@ void Ignores::Add(std::string_view text, std::uint32_t line, base::SourceSpan pl
   Ignore ignore;
   ignore.line = line;
   ignore.place = std::move(place);
-  for (const std::string_view name : Split(text.substr(0, because), ',')) {
+  for (const std::string_view name : base::SplitNonEmpty(text.substr(0, because), ',')) {
     if (!Trimmed(name).empty()) ignore.policies.emplace_back(Trimmed(name));
   }
   if (because != std::string_view::npos) {
@@ -139,7 +136,8 @@ void Ignores::ReadAnnotation(const input::Document& document) {
   const doc::Value* annotations = doc::LookupKeys(document.root, {"metadata", "annotations"});
   if (annotations == nullptr || !annotations->is_map()) return;
   const doc::PathStep path[] = {"metadata", "annotations", std::string(kAnnotation)};
-  for (const std::string_view line : Split(annotations->StringAt(kAnnotation), '\n')) {
+  for (const std::string_view line :
+       base::SplitNonEmpty(annotations->StringAt(kAnnotation), '\n')) {
     if (!Trimmed(line).empty()) Add(Trimmed(line), 0, document.Locate(path), annotations_);
   }
 }

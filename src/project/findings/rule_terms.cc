@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/strings.h"
 #include "base/text.h"
 #include "go/text.h"
 #include "model/field_names.h"
@@ -25,10 +26,6 @@ constexpr std::string_view kPodSecurityFields =
     "privileged allowPrivilegeEscalation runAsUser runAsNonRoot procMount seccompProfile "
     "appArmorProfile seLinuxOptions type user role sysctls windowsOptions hostProcess hostNetwork "
     "hostPID hostIPC hostCgroupNamespace cgroupOptions mountMode ports hostPort volumes hostPath ";
-
-bool IsWordCharacter(char c) {
-  return base::IsDigit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-}
 
 }  // namespace
 
@@ -66,7 +63,7 @@ bool RuleTerms::Mentions(std::string_view field) const {
   if (field.empty()) return false;
   for (std::size_t at = text_.find(field); at != std::string::npos;
        at = text_.find(field, at + 1)) {
-    if ((at == 0 || !IsWordCharacter(text_[at - 1])) && !IsWordCharacter(text_[at + field.size()]))
+    if ((at == 0 || !base::IsAlnum(text_[at - 1])) && !base::IsAlnum(text_[at + field.size()]))
       return true;
   }
   return false;
@@ -118,8 +115,8 @@ void RuleTerms::AddConstant(std::string_view text) {
   if (sample.empty()) return;
   std::ranges::replace_if(sample, [](char c) { return c == '*' || c == '?'; }, 'x');
   // A constant that looks like a prefix or suffix is also completed to a whole name.
-  if (!IsWordCharacter(sample.back())) AddCandidate(doc::MakeString(arena_, sample + "x:1"));
-  if (!IsWordCharacter(sample.front())) AddCandidate(doc::MakeString(arena_, "x" + sample));
+  if (!base::IsAlnum(sample.back())) AddCandidate(doc::MakeString(arena_, sample + "x:1"));
+  if (!base::IsAlnum(sample.front())) AddCandidate(doc::MakeString(arena_, "x" + sample));
   AddCandidate(doc::MakeString(arena_, sample));
   std::int32_t number = 0;
   if (std::from_chars(sample.data(), sample.data() + sample.size(), number).ptr ==

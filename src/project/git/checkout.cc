@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_replace.h"
 #include "base/output_file.h"
+#include "base/strings.h"
 #include "project/files/ignored_paths.h"
 #include "project/files/search.h"
 #include "project/git/revisions.h"
@@ -25,7 +26,7 @@ base::Result<std::string> WriteGitDirectory(const std::string& repository,
                                             const std::string& tree) {
   PC_ASSIGN(const std::string output,
             RunGit(repository, {"rev-parse", "--git-dir", "--git-common-dir"}));
-  const std::vector<std::string_view> directories = Split(output, '\n');
+  const std::vector<std::string_view> directories = base::SplitNonEmpty(output, '\n');
   if (directories.size() != 2)
     return base::OutputError(repository, "cannot find the repository's .git directory");
   std::error_code reported_by_write;
@@ -51,7 +52,7 @@ base::Result<PathSet> SkippedEntriesOf(const std::string& tree,
   PC_ASSIGN(const std::string entries,
             RunGit(tree, {"ls-files", "-t", "-z"}, std::move(environment)));
   PathSet names;
-  for (const std::string_view entry : Split(entries, '\0')) {
+  for (const std::string_view entry : base::SplitNonEmpty(entries, '\0')) {
     if (entry.starts_with(kSkipped)) names.emplace(entry.substr(kSkipped.size()));
   }
   return names;
@@ -97,7 +98,7 @@ base::Result<void> WriteEntries(const std::string& repository, const std::string
   PC_ASSIGN(const std::string names, RunGitOnIndexOf(tree, repository, {"ls-files", "-z"}));
   std::vector<std::string> batch = {"--"};
   std::size_t bytes = 0;
-  for (const std::string_view name : Split(names, '\0')) {
+  for (const std::string_view name : base::SplitNonEmpty(names, '\0')) {
     if (omitted.contains(name)) continue;
     batch.emplace_back(name);
     bytes += name.size();
@@ -184,10 +185,11 @@ base::Result<void> Checkout::CompleteLinksAndSubmodules(const std::string& repos
   constexpr std::string_view kSubmoduleMode = "160000 ";
   PC_ASSIGN(const std::string entries, RunGit(prefix_ + repository, {"ls-files", "--stage", "-z"}));
   // An entry is `MODE OBJECT STAGE`, a tab, and the path.
-  for (const std::string_view entry : Split(entries, '\0')) {
+  for (const std::string_view entry : base::SplitNonEmpty(entries, '\0')) {
     const std::string path = repository + "/" + std::string(entry.substr(entry.find('\t') + 1));
     if (entry.starts_with(kSubmoduleMode) && Exists(path + "/.git")) {
-      if (const auto commit = CommitOf(std::string(Split(entry, ' ')[1]), path); commit.ok()) {
+      if (const auto commit = CommitOf(std::string(base::SplitNonEmpty(entry, ' ')[1]), path);
+          commit.ok()) {
         PC_TRY(Export(path, *commit));
       } else {
         missing_submodules_.push_back(path);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/output_file.h"
+#include "base/strings.h"
 #include "input/files.h"
 #include "json/json.h"
 #include "project/files/search.h"
@@ -33,7 +34,7 @@ base::Result<std::string> CommitOf(const std::string& revision, const std::strin
             RunGit(repository,
                    {"for-each-ref", "--format=%(objectname) %(refname:lstrip=3)", "refs/remotes"}));
   std::set<std::string> commits;
-  for (const std::string_view line : Split(branches, '\n')) {
+  for (const std::string_view line : base::SplitNonEmpty(branches, '\n')) {
     const std::size_t space = line.find(' ');
     if (line.substr(space + 1) == revision) commits.emplace(line.substr(0, space));
   }
@@ -96,7 +97,8 @@ std::vector<std::string> RevisionsFromGit(const std::string& repository,
   if (repository.empty()) return {};
   const std::string output = RunGit(repository, std::move(words)).value_or("");
   std::vector<std::string> names;
-  for (const std::string_view name : Split(output, '\n')) names.push_back(ShortRevision(name));
+  for (const std::string_view name : base::SplitNonEmpty(output, '\n'))
+    names.push_back(ShortRevision(name));
   return names;
 }
 
@@ -141,9 +143,9 @@ base::Result<std::map<std::string, std::string>> ChangedFiles::AddTracked(
   PC_ASSIGN(const std::string index, RunGit(repository, {"ls-files", "-v", "--stage", "-z"}));
   std::map<std::string, std::string> submodules;
   // An entry is `TAG MODE OBJECT STAGE`, a tab, and the path.
-  for (const std::string_view entry : Split(index, '\0')) {
+  for (const std::string_view entry : base::SplitNonEmpty(index, '\0')) {
     const std::size_t tab = entry.find('\t');
-    const std::vector<std::string_view> words = Split(entry.substr(0, tab), ' ');
+    const std::vector<std::string_view> words = base::SplitNonEmpty(entry.substr(0, tab), ' ');
     if (words.size() < 3) continue;
     std::string path = repository + "/" + std::string(entry.substr(tab + 1));
     if (words[1] == kGitlinkMode) {
@@ -163,9 +165,9 @@ base::Result<void> ChangedFiles::AddRepository(const std::string& repository,
             RunGit(repository, {"diff", "--raw", "--no-abbrev", "--no-renames", "--no-ext-diff",
                                 "--ignore-submodules=dirty", "-z", commit, "--"}));
   // A change is `:OLD-MODE NEW-MODE OLD-OBJECT NEW-OBJECT STATUS`, and then the path.
-  const std::vector<std::string_view> parts = Split(changes, '\0');
+  const std::vector<std::string_view> parts = base::SplitNonEmpty(changes, '\0');
   for (std::size_t i = 0; i + 1 < parts.size(); i += 2) {
-    const std::vector<std::string_view> words = Split(parts[i].substr(1), ' ');
+    const std::vector<std::string_view> words = base::SplitNonEmpty(parts[i].substr(1), ' ');
     const std::string path = repository + "/" + std::string(parts[i + 1]);
     if (words.size() < 5)
       return base::OutputError(repository, "cannot read the output of git diff");

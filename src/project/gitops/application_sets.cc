@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/strings.h"
 #include "doc/edit.h"
 #include "go/text.h"
 #include "project/gitops/set_template.h"
@@ -40,7 +41,7 @@ bool HasAnyValue(const Value& value) {
 // what is generated.
 base::Result<void> RequireOnly(const Value& map, std::string_view known, const std::string& owner) {
   if (!map.is_map()) return NotExpanded(owner + " is not a map");
-  const std::vector<std::string_view> names = Split(known, ' ');
+  const std::vector<std::string_view> names = base::SplitNonEmpty(known, ' ');
   for (const auto& [key, value] : map.as_map()) {
     if (HasAnyValue(value) && std::ranges::count(names, key.as_string()) == 0)
       return NotExpanded("the field " + std::string(key.as_string()) + " of " + owner +
@@ -267,7 +268,8 @@ class SetExpander {
     }
     add_name("basename", FileNameOf(path));
     doc::ListBuilder segments;
-    for (const std::string_view segment : Split(path, '/')) segments.Add(Text(segment));
+    for (const std::string_view segment : base::SplitNonEmpty(path, '/'))
+      segments.Add(Text(segment));
     if (is_go_template_) {
       parts.Set("path", Text(path));
       parts.Set("segments", segments.Build(arena_));

@@ -2,7 +2,6 @@
 
 #include <fnmatch.h>
 #include <algorithm>
-#include <cctype>
 #include <cstddef>
 #include <map>
 #include <optional>
@@ -11,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/strings.h"
 #include "doc/edit.h"
 #include "input/files.h"
 #include "project/gitops/gitops_index.h"
@@ -117,9 +117,7 @@ class ArgoVariables {
     }
     if (text.find_first_of("*#$@!?-0123456789") == 0) return {text.substr(0, 1), 1};
     std::size_t end = 0;
-    while (end < text.size() &&
-           (std::isalnum(static_cast<unsigned char>(text[end])) != 0 || text[end] == '_'))
-      ++end;
+    while (end < text.size() && (base::IsAlnum(text[end]) || text[end] == '_')) ++end;
     return {text.substr(0, end), end};
   }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/join.h"
+#include "base/strings.h"
 #include "doc/accessors.h"
 #include "go/text.h"
 #include "project/files/file_kind.h"
@@ -95,7 +96,8 @@ bool IsOnlyTestHook(std::string_view document, bool is_argo) {
   const doc::Value annotations = doc::FieldAt(
       yaml::Parse(document, arena).value_or(doc::Value::Null()), {"metadata", "annotations"});
   if (is_argo && annotations.Find("argocd.argoproj.io/hook") != nullptr) return false;
-  const std::vector<std::string_view> events = Split(annotations.StringAt("helm.sh/hook"), ',');
+  const std::vector<std::string_view> events =
+      base::SplitNonEmpty(annotations.StringAt("helm.sh/hook"), ',');
   return !events.empty() && std::ranges::all_of(events, [](std::string_view event) {
     return go::TrimSpace(event) == "test" || go::TrimSpace(event) == "test-success";
   });

@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_replace.h"
 #include "base/arena.h"
+#include "base/strings.h"
 #include "base/text.h"
 #include "doc/accessors.h"
 #include "doc/edit.h"
@@ -18,10 +19,6 @@
 
 namespace portcullis::project {
 namespace {
-
-bool IsInVariableName(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || base::IsDigit(c) || c == '_';
-}
 
 bool MayHaveVariable(std::string_view text) { return text.find("${") != std::string_view::npos; }
 
@@ -36,7 +33,7 @@ base::Error BuildFailure(const VariableScope& scope, const std::string& cause, s
 bool HasMalformedVariable(std::string_view text) {
   // Flux takes letters of all scripts here.
   const auto is_in_name = [](char c) {
-    return IsInVariableName(c) || static_cast<unsigned char>(c) > 0x7F;
+    return base::IsWordCharacter(c) || static_cast<unsigned char>(c) > 0x7F;
   };
   for (std::size_t at = text.find('$'); at != std::string_view::npos; at = text.find('$')) {
     text.remove_prefix(at + 1);
@@ -55,9 +52,9 @@ bool HasMalformedVariable(std::string_view text) {
 // Returns true for the usual texts, such as names and images, which YAML reads in every style.
 bool IsPlainWord(std::string_view text) {
   const auto is_safe = [](char c) {
-    return IsInVariableName(c) || std::string_view("-./:@=").find(c) != std::string_view::npos;
+    return base::IsWordCharacter(c) || std::string_view("-./:@=").find(c) != std::string_view::npos;
   };
-  return !text.empty() && IsInVariableName(text.front()) && text.back() != ':' &&
+  return !text.empty() && base::IsWordCharacter(text.front()) && text.back() != ':' &&
          std::ranges::all_of(text, is_safe);
 }
 
@@ -87,7 +84,7 @@ bool MayBeLenientInGo(std::string_view text) {
 bool HasUncertainPattern(std::string_view text) {
   for (std::size_t at = text.find("${"); at != std::string_view::npos; at = text.find("${")) {
     text.remove_prefix(at + 2);
-    while (!text.empty() && IsInVariableName(text.front())) text.remove_prefix(1);
+    while (!text.empty() && base::IsWordCharacter(text.front())) text.remove_prefix(1);
     if (text.find_first_of("/#%") == 0 && text.find_first_of(" $") < text.find('}')) return true;
   }
   return false;
@@ -220,7 +217,7 @@ void NoteRefusedNames(const input::Document& source, const doc::Path& path, Vari
   for (const doc::MapEntry& entry : variables.as_map()) {
     const std::string name(entry.key.as_string());
     const bool is_valid = !name.empty() && !base::IsDigit(name.front()) &&
-                          std::ranges::all_of(name, IsInVariableName);
+                          std::ranges::all_of(name, base::IsWordCharacter);
     // A parent Kustomization may substitute in the key.
     if (is_valid || MayHaveVariable(name)) continue;
     doc::Path place = path;

@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/strings.h"
 #include "doc/edit.h"
 #include "go/encoding.h"
 #include "go/text.h"
@@ -336,7 +337,7 @@ const std::vector<std::string>& GitOpsIndex::RemotesOf(const std::string& reposi
   if (!is_new || repository.empty()) return known->second;
   const std::string lines =
       RunGit(repository, {"config", "--local", "--get-regexp", R"(^remote\..*url$)"}).value_or("");
-  for (const std::string_view line : Split(lines, '\n'))
+  for (const std::string_view line : base::SplitNonEmpty(lines, '\n'))
     known->second.push_back(RepositoryNameIn(line.substr(line.find(' ') + 1)));
   return known->second;
 }

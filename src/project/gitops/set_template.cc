@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/strings.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "go/text.h"
@@ -23,7 +24,7 @@ using doc::Value;
 // Returns the parameter path in a Go template action of the form `.a.b`, `index .a 1` or `index .a
 // "b"`. Returns nullopt for any other action.
 std::optional<doc::Path> GoParameterPath(std::string_view action) {
-  std::vector<std::string_view> words = Split(action, ' ');
+  std::vector<std::string_view> words = base::SplitNonEmpty(action, ' ');
   const bool is_index = words.size() > 2 && words.front() == "index";
   if (is_index) words.erase(words.begin());
   if (words.empty() || (!is_index && words.size() != 1)) return std::nullopt;
@@ -35,7 +36,8 @@ std::optional<doc::Path> GoParameterPath(std::string_view action) {
   if (!fields.starts_with('.') || !std::ranges::all_of(fields, is_name_character))
     return std::nullopt;
   doc::Path path;
-  for (const std::string_view field : Split(fields, '.')) path.emplace_back(std::string(field));
+  for (const std::string_view field : base::SplitNonEmpty(fields, '.'))
+    path.emplace_back(std::string(field));
   for (std::size_t i = 1; i < words.size(); ++i) {
     const std::string_view word = words[i];
     if (std::size_t number = 0; doc::ParseListToken(word, &number)) {

@@ -13,6 +13,7 @@
 
 #include "base/platform.h"
 #include "base/read_files.h"
+#include "base/strings.h"
 #include "functions/crypto.h"
 #include "go/text.h"
 #include "project/graph/build.h"
@@ -33,7 +34,7 @@ constexpr std::string_view kUnrestrictedFlag = "--load-restrictor=LoadRestrictio
 // Returns the first file of this name in the directories of PATH, or an empty string.
 std::string FindProgram(const std::string& name) {
   const std::string directories = EnvironmentValue("PATH");
-  for (const std::string_view directory : Split(directories, ':')) {
+  for (const std::string_view directory : base::SplitNonEmpty(directories, ':')) {
     if (std::string file = JoinPath(std::string(directory), name); IsFile(file)) return file;
   }
   return {};
@@ -53,7 +54,7 @@ bool IsCacheableFlag(const std::string& flag) {
 // for such a line from the environment.
 bool NamesEnvironmentVariable(const std::string& env_file) {
   const std::string text = FileText(env_file);
-  return std::ranges::any_of(Split(text, '\n'), [](std::string_view line) {
+  return std::ranges::any_of(base::SplitNonEmpty(text, '\n'), [](std::string_view line) {
     line = go::TrimSpace(line);
     return !line.empty() && !line.starts_with('#') && line.find('=') == std::string_view::npos;
   });

@@ -11,6 +11,7 @@
 
 #include "base/output_file.h"
 #include "base/read_files.h"
+#include "base/strings.h"
 #include "go/semver.h"
 #include "go/text.h"
 #include "json/json.h"
@@ -129,7 +130,7 @@ base::Result<void> WriteStandIn(const Value& dependency, const std::string& dire
 bool IsGitIgnoredByHelm(const std::string& chart, const std::string& git) {
   const std::string rules = FileText(chart + "/.helmignore");
   bool is_ignored = false;
-  for (std::string_view rule : Split(rules, '\n')) {
+  for (std::string_view rule : base::SplitNonEmpty(rules, '\n')) {
     rule = go::TrimSpace(rule);
     if (rule.starts_with('!')) return false;
     is_ignored |= rule == ".git" || (rule == ".git/" && IsDirectory(git));
@@ -295,7 +296,7 @@ base::Result<void> ChartStore::CopyWithDependencies(const std::string& chart,
   if (!added.empty()) {
     std::string kept;
     const std::string rules = FileText(copy + "/.helmignore");
-    for (const std::string_view line : Split(rules, '\n')) {
+    for (const std::string_view line : base::SplitNonEmpty(rules, '\n')) {
       if (!line.starts_with("charts") && !line.starts_with("/charts")) (kept += line) += '\n';
     }
     PC_TRY(base::WriteWhole(copy + "/.helmignore", kept));

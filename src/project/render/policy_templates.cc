@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/strings.h"
 #include "doc/accessors.h"
 #include "input/document.h"
 #include "input/files.h"
@@ -53,7 +54,7 @@ class PolicyTemplateSearch {
     for (auto at = files_.lower_bound(prefix); at != files_.end() && at->first.starts_with(prefix);
          ++at) {
       const std::string path = at->first.substr(prefix.size());
-      const auto steps = Split(path, '/');
+      const auto steps = base::SplitNonEmpty(path, '/');
       if (path.starts_with("templates/")) {
         std::string name = shown + "/" + path;
         if (HasIdlePolicies(path, at->second, output_[name + std::string(input::kRenderedMark)]))

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/output_file.h"
-#include "base/text.h"
+#include "base/strings.h"
 #include "input/document.h"
 #include "project/files/file_kind.h"
 #include "project/files/search.h"
@@ -36,9 +36,8 @@ std::string ReleaseName(std::string_view folder, bool is_given) {
   constexpr std::size_t kLongest = 53;
   std::string out;
   for (const char c : folder) {
-    const char small = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-    if (base::IsDigit(small) || (small >= 'a' && small <= 'z')) {
-      out += small;
+    if (base::IsAlnum(c)) {
+      out += base::Lower(c);
     } else if (!out.empty() && !out.ends_with('.') &&
                ((c == '-' && is_given) || !out.ends_with('-'))) {
       out += c == '.' && is_given ? '.' : '-';

@@ -8,7 +8,6 @@
 #include <map>
 #include <system_error>
 
-#include "absl/strings/str_split.h"
 #include "input/files.h"
 #include "input/source_names.h"
 
@@ -67,15 +66,6 @@ std::string RepositoryOf(const std::string& directory) {
 std::string JoinPath(const std::string& directory, std::string_view name) {
   const fs::path path = (fs::path(directory) / name).lexically_normal();
   return (path.has_filename() ? path : path.parent_path()).string();
-}
-
-std::vector<std::string_view> Split(std::string_view text, char separator) {
-  std::vector<std::string_view> parts;
-  // Debian builds Abseil with a string_view of its own.
-  for (const absl::string_view part :
-       absl::StrSplit(absl::string_view(text.data(), text.size()), separator, absl::SkipEmpty()))
-    parts.emplace_back(part.data(), part.size());
-  return parts;
 }
 
 bool IsAtOrBelow(std::string_view path, std::string_view directory) {

@@ -29,9 +29,6 @@ inline std::string_view FileNameOf(std::string_view path) {
   return path.substr(path.rfind('/') + 1);
 }
 
-// Splits the text at the separator, and drops empty parts.
-std::vector<std::string_view> Split(std::string_view text, char separator);
-
 // Returns true if `path` is `directory` or lies below it. It only compares the two names.
 bool IsAtOrBelow(std::string_view path, std::string_view directory);
 

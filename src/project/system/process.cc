@@ -5,6 +5,8 @@
 #include <string_view>
 #include <utility>
 
+#include "base/strings.h"
+
 namespace portcullis::project {
 namespace {
 
@@ -106,7 +108,8 @@ base::Result<std::string> RunGit(const std::string& repository, std::vector<std:
 base::Result<PathSet> PathsFromGit(const std::string& repository, std::vector<std::string> words) {
   PC_ASSIGN(const std::string names, RunGit(repository, std::move(words)));
   PathSet paths;
-  for (const auto name : Split(names, '\0')) paths.insert(repository + "/" + std::string(name));
+  for (const auto name : base::SplitNonEmpty(names, '\0'))
+    paths.insert(repository + "/" + std::string(name));
   return paths;
 }
 

@@ -1,6 +1,7 @@
 // The API server's validation rules for Jobs and CronJobs. Most functions are named after what they
 // check, and the rule table below (see rules.h) applies them to fields.
 
+#include "base/strings.h"
 #include "doc/edit.h"
 #include "go/text.h"
 #include "go/time.h"
@@ -36,8 +37,8 @@ std::int64_t CountIndexes(const Node& list, std::int64_t completions) {
   if (list.Text().size() > 65'536) list.TooLong(65'536);
   std::int64_t count = 0;
   std::int64_t previous = -1;
-  for (const std::string_view interval : Split(list.Text(), ',')) {
-    const std::vector<std::string_view> ends = Split(interval, '-');
+  for (const std::string_view interval : base::Split(list.Text(), ',')) {
+    const std::vector<std::string_view> ends = base::Split(interval, '-');
     if (ends.size() > 2)
       return fail("the fragment ", go::GoQuote(interval),
                   " violates the requirement that an index interval can have at most two parts "

@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "base/strings.h"
 #include "functions/x509.h"
 #include "go/encoding.h"
 #include "go/text.h"
@@ -158,7 +159,7 @@ void SigningRequest(const Node& request) {
 }
 
 void KeyUsages(const Node& usages) {
-  static const std::vector<std::string_view> kUsages = Split(
+  static const std::vector<std::string_view> kUsages = base::Split(
       "any,cert sign,client auth,code signing,content commitment,crl sign,decipher only,digital "
       "signature,email protection,encipher only,ipsec end system,ipsec tunnel,ipsec user,key "
       "agreement,key encipherment,data encipherment,microsoft sgc,netscape sgc,ocsp signing,s/mime,"

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/strings.h"
 #include "cel/syntax/parser.h"
 #include "json/json.h"
 #include "validation/builtin/rules.h"
@@ -77,7 +78,7 @@ void DeviceIdentifier(const Node& name) {
 }
 
 void DeviceAttribute(const Node& attribute) {
-  const std::vector<std::string_view> parts = Split(attribute.Text(), '/');
+  const std::vector<std::string_view> parts = base::Split(attribute.Text(), '/');
   if (parts.size() != 2 || parts[0].empty() || parts[1].empty())
     return attribute.Invalid(
         "a fully qualified name must be a domain and a name separated by a slash");

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "base/join.h"
+#include "base/strings.h"
 #include "schema/names.h"
 #include "validation/builtin/rules.h"
 
@@ -27,7 +28,7 @@ void DomainName(const Node& address) {
   if (!HasPart(name, "."))
     return address.With(name).Invalid(
         "should be a domain with at least two segments separated by dots");
-  for (const std::string_view label : Split(name, '.')) {
+  for (const std::string_view label : base::Split(name, '.')) {
     if (const auto messages = schema::ValidateDns1123Label(label); !messages.empty())
       return address.With(label).Invalid(base::Join(messages, ","));
   }

@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "base/hash.h"
+#include "base/strings.h"
 
 namespace portcullis::validation {
 namespace {
@@ -26,12 +27,12 @@ RulesByType IndexRules() {
         &kLeaseRules,         &kRuntimeClassRules, &kSigningRequestRules, &kOlderVersionRules,
         &kDeviceRules}) {
     for (const Rule& rule : table->rules) {
-      for (const std::string_view name : Split(rule.types)) {
+      for (const std::string_view name : base::Split(rule.types, ' ')) {
         const char* prefix = table->package.starts_with("io.k8s.") ? "" : "io.k8s.api.";
         const schema::Schema* type =
             schema::FindBuiltinType(Cat(prefix, table->package, ".", name));
         PC_CHECK(type != nullptr);
-        for (const std::string_view field : Split(rule.fields)) {
+        for (const std::string_view field : base::Split(rule.fields, ' ')) {
           PC_DCHECK(field.empty() || type->FindField(field) != nullptr);
           index[type->type_id].push_back({field, base::HashBytes(field), &rule});
         }

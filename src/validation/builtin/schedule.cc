@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/join.h"
+#include "base/strings.h"
 #include "go/text.h"
 #include "go/time.h"
 #include "validation/node.h"
@@ -40,8 +41,8 @@ base::Result<std::int64_t> CronNumber(std::string_view text, const CronField& fi
 // Checks one range in a cron field, which has the form FROM[-TO][/STEP].
 base::Result<void> CronRange(std::string_view text, const CronField& field) {
   const auto fail = [&](const auto&... words) { return CronError(Cat(words..., ": ", text)); };
-  const std::vector<std::string_view> parts = Split(text, '/');
-  const std::vector<std::string_view> ends = Split(parts[0], '-');
+  const std::vector<std::string_view> parts = base::Split(text, '/');
+  const std::vector<std::string_view> ends = base::Split(parts[0], '-');
   std::int64_t from = field.first;
   std::int64_t to = field.last;
   if (!IsOneOf(ends[0], "* ?")) {
@@ -77,13 +78,13 @@ std::string ScheduleError(std::string_view schedule) {
   if (schedule.starts_with('@')) return Cat("unrecognized descriptor: ", schedule);
   std::string spaced(schedule);
   std::ranges::replace_if(spaced, [](char c) { return c >= '\t' && c <= '\r'; }, ' ');
-  std::vector<std::string_view> fields = Split(spaced);
+  std::vector<std::string_view> fields = base::Split(spaced, ' ');
   std::erase(fields, "");
   if (fields.size() != std::size(kCronFields))
     return Cat("expected exactly 5 fields, found ", fields.size(), ": [", base::Join(fields, " "),
                "]");
   for (std::size_t i = 0; i < fields.size(); ++i) {
-    for (const std::string_view range : Split(fields[i], ',')) {
+    for (const std::string_view range : base::Split(fields[i], ',')) {
       if (range.empty()) continue;
       if (const auto checked = CronRange(range, kCronFields[i]); !checked.ok())
         return checked.error().message;

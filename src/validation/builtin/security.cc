@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/strings.h"
 #include "go/text.h"
 #include "validation/builtin/rules.h"
 
@@ -66,7 +67,7 @@ void CredentialSpec(const Node& spec) {
 
 void WindowsUser(const Node& name) {
   const auto fail = [&](std::string_view detail) { name.Invalid(Cat("runAsUserName", detail)); };
-  const std::vector<std::string_view> parts = Split(name.Text(), '\\');
+  const std::vector<std::string_view> parts = base::Split(name.Text(), '\\');
   if (name.IsEmpty()) return fail(" cannot be an empty string");
   if (!MatchesPattern(name.Text(), "[^[:cntrl:]]*"))
     return fail(" cannot contain control characters");
@@ -78,7 +79,7 @@ void WindowsUser(const Node& name) {
     const bool netbios =
         !parts[0].starts_with('.') && MatchesPattern(parts[0], R"([^/:*?"<>|]{1,15})");
     if (parts[0].size() >= 256) fail("'s Domain length must be under 256 characters");
-    if (!netbios && !std::ranges::all_of(Split(parts[0], '.'), is_label))
+    if (!netbios && !std::ranges::all_of(base::Split(parts[0], '.'), is_label))
       fail("'s Domain doesn't match the NetBios nor the DNS format");
   }
   constexpr std::string_view kReserved = R"("/\:;|=,+*?<>@[])";

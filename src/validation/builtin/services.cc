@@ -3,6 +3,7 @@
 // check, and the rule table below (see rules.h) applies them to fields.
 
 #include "absl/container/flat_hash_map.h"
+#include "base/strings.h"
 #include "go/text.h"
 #include "validation/builtin/rules.h"
 
@@ -115,7 +116,8 @@ void ServiceAnnotations(const Node& service) {
   if (!ranges || service["spec"]["loadBalancerSourceRanges"]) return;
   if (service["spec"]["type"] != "LoadBalancer") ranges.Forbidden(kLoadBalancerOnly);
   if (go::IsBlank(ranges.Text()) || ranges.IsUnchanged()) return;
-  for (const std::string_view range : Split(ranges.Text(), ',')) SourceRange(ranges.With(range));
+  for (const std::string_view range : base::Split(ranges.Text(), ','))
+    SourceRange(ranges.With(range));
 }
 
 constexpr Rule kServiceRows[] = {

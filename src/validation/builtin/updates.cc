@@ -9,6 +9,7 @@
 #include "apiserver/defaulting/defaulting.h"
 #include "apiserver/plugins.h"
 #include "base/join.h"
+#include "base/strings.h"
 #include "doc/edit.h"
 #include "go/text.h"
 #include "validation/builtin/rules.h"
@@ -25,7 +26,7 @@ Node Stored(const Node& node) {
 }
 
 Node AtPath(Node node, std::string_view path) {
-  for (const std::string_view name : Split(path, '.')) node = node[name];
+  for (const std::string_view name : base::Split(path, '.')) node = node[name];
   return node;
 }
 
@@ -282,7 +283,7 @@ std::string WithStableLabels(const Node& affinity) {
 void VolumeUpdate(const Node& volume) {
   const Node spec = volume["spec"];
   const bool expandable = static_cast<bool>(Stored(spec)["csi"]["controllerExpandSecretRef"]);
-  for (const std::string_view source : Split(kPersistentSources)) {
+  for (const std::string_view source : base::Split(kPersistentSources, ' ')) {
     if (Changed(spec[source], expandable ? "" : "csi.controllerExpandSecretRef"))
       spec[source].Unnamed()["persistentvolumesource"].Forbidden(
           "spec.persistentvolumesource is immutable after creation");
@@ -325,8 +326,8 @@ void EventUpdate(const Node& event) {
   if (event["apiVersion"] == "v1") return;
   Immutable(event["regarding"].Named("involvedObject"));
   Immutable(event["note"].Named("message"));
-  for (const std::string_view field :
-       Split("reason type eventTime action related reportingController reportingInstance")) {
+  for (const std::string_view field : base::Split(
+           "reason type eventTime action related reportingController reportingInstance", ' ')) {
     if (Changed(event[field])) event[field].Invalid(kImmutable);
   }
 }
@@ -391,7 +392,7 @@ doc::Value WithAssignedFields(const Node& object) {
                      {.create_parents = true})
               .value_or(out);
   };
-  for (const std::string_view field : Split(rule->assigned)) keep(object["spec"][field]);
+  for (const std::string_view field : base::Split(rule->assigned, ' ')) keep(object["spec"][field]);
   if (object["kind"] == "Job") {
     for (const std::string_view label : kJobLabels)
       keep(AtPath(object, "spec.template.metadata.labels")[label]);
@@ -417,7 +418,8 @@ void CheckMetadataUpdate(const Node& metadata) {
 void CheckUpdate(const Node& object) {
   const UpdateRule* rule = UpdateRuleOf(object);
   if (rule == nullptr) return;
-  for (const std::string_view path : Split(rule->immutable)) Immutable(AtPath(object, path));
+  for (const std::string_view path : base::Split(rule->immutable, ' '))
+    Immutable(AtPath(object, path));
   if (rule->check != nullptr) rule->check(object);
 }
 

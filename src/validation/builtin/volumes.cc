@@ -2,6 +2,7 @@
 // functions are named after what they check, and the rule table below (see rules.h) applies them to
 // fields.
 
+#include "base/strings.h"
 #include "go/text.h"
 #include "schema/names.h"
 #include "validation/builtin/rules.h"
@@ -112,7 +113,7 @@ void TrustBundle(const Node& bundle) {
   }
   if (name.IsEmpty()) name.Required("must be a valid object name");
   for (const std::string& message :
-       schema::ValidateDns1123Subdomain(Split(name.Text(), ':').back()))
+       schema::ValidateDns1123Subdomain(base::Split(name.Text(), ':').back()))
     name.Invalid("not a valid clustertrustbundlename: " + message);
   if (bundle["labelSelector"])
     bundle["labelSelector"].Invalid("labelSelector must be unset if name is specified");
@@ -183,7 +184,7 @@ void Quobyte(const Node& source) {
   if (registry.IsEmpty()) return registry.Required(kPairs);
   if (source["tenant"].Text().size() > 64)
     source["tenant"].Required("must be a UUID and may not exceed a length of 64 characters");
-  for (const std::string_view pair : Split(registry.Text(), ',')) {
+  for (const std::string_view pair : base::Split(registry.Text(), ',')) {
     if (!MatchesPattern(pair, R"((\[[^\[\]]*\]|[^:\[\]]*):[^:\[\]]*)")) registry.Invalid(kPairs);
   }
 }
@@ -323,14 +324,14 @@ constexpr Rule kVolumeRows[] = {
 
 void SignerName(const Node& name) {
   if (name.IsEmpty()) return name.Required();
-  const std::vector<std::string_view> parts = Split(name.Text(), '/');
+  const std::vector<std::string_view> parts = base::Split(name.Text(), '/');
   if (parts.size() != 2)
     return name.Invalid(
         "must be a fully qualified domain and path of the form 'example.com/signer-name'");
   if (parts[0].size() > 253) name.TooLong(253);
   for (const bool domain : {true, false}) {
     const std::string_view part = parts[domain ? 0 : 1];
-    for (const std::string_view label : Split(part, '.')) {
+    for (const std::string_view label : base::Split(part, '.')) {
       const schema::Messages messages =
           domain ? schema::ValidateDns1123Label(label) : schema::ValidateDns1123Subdomain(label);
       for (const std::string& message : messages)

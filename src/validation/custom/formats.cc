@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/strings.h"
 #include "base/text.h"
 #include "cel/k8s/format.h"
 #include "go/regex.h"
@@ -37,7 +38,7 @@ bool IsUuid(std::string_view text) {
 }
 
 bool IsHostname(std::string_view text) {
-  const std::vector<std::string_view> labels = Split(text, '.');
+  const std::vector<std::string_view> labels = base::Split(text, '.');
   if (text.size() > 255 ||
       std::ranges::any_of(labels, [](std::string_view label) { return label.size() > 63; }))
     return false;

@@ -10,6 +10,7 @@
 #include "absl/functional/function_ref.h"
 #include "apiserver/decode.h"
 #include "base/shorten.h"
+#include "base/strings.h"
 #include "base/text.h"
 #include "doc/edit.h"
 #include "doc/go_text.h"
@@ -134,7 +135,7 @@ bool EmbeddedResource(const Position& at) {
 void ScaleReplicas(const Node& object, std::string_view path) {
   if (path.empty()) return;
   Node replicas = object;
-  for (const std::string_view name : Split(path.substr(1), '.'))
+  for (const std::string_view name : base::Split(path.substr(1), '.'))
     replicas = replicas[name].Unnamed();
   replicas = replicas.Field(path, replicas.value());
   if (const doc::Value& value = replicas.value(); replicas && !value.is_int()) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/shorten.h"
+#include "base/text.h"
 #include "doc/edit.h"
 #include "policy/kyverno/common/report.h"
 #include "policy/kyverno/common/warning_line.h"
@@ -13,14 +14,12 @@ namespace {
 
 using doc::Value;
 
-bool IsDigit(char c) { return c >= '0' && c <= '9'; }
-
 // Runs of digits compare as numbers: "m9" before "m10".
 bool NaturalLess(std::string_view a, std::string_view b) {
   std::size_t i = 0;
   std::size_t j = 0;
   while (i < a.size() && j < b.size()) {
-    if (!IsDigit(a[i]) || !IsDigit(b[j])) {
+    if (!base::IsDigit(a[i]) || !base::IsDigit(b[j])) {
       if (a[i] != b[j]) return static_cast<unsigned char>(a[i]) < static_cast<unsigned char>(b[j]);
       ++i;
       ++j;
@@ -29,7 +28,7 @@ bool NaturalLess(std::string_view a, std::string_view b) {
     const auto digits = [](std::string_view text, std::size_t& at) {
       while (at < text.size() && text[at] == '0') ++at;
       const std::size_t start = at;
-      while (at < text.size() && IsDigit(text[at])) ++at;
+      while (at < text.size() && base::IsDigit(text[at])) ++at;
       return text.substr(start, at - start);
     };
     const std::string_view left = digits(a, i);

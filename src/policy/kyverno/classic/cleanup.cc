@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "base/strings.h"
 #include "doc/accessors.h"
 #include "go/time.h"
 #include "model/policy.h"
@@ -29,12 +30,11 @@ bool IsStandardSchedule(std::string_view text) {
   if (text.starts_with('@')) return true;
   std::size_t fields = 0;
   std::size_t letters = 0;
-  const auto is_letter = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); };
   for (std::size_t i = 0; i < text.size(); ++i) {
     if (text[i] != ' ' && (i == 0 || text[i - 1] == ' ')) ++fields;
     // Only the names of days and months have letters: MON, JAN.
-    letters = is_letter(text[i]) ? letters + 1 : 0;
-    const bool ends = i + 1 == text.size() || !is_letter(text[i + 1]);
+    letters = base::IsLetter(text[i]) ? letters + 1 : 0;
+    const bool ends = i + 1 == text.size() || !base::IsLetter(text[i + 1]);
     if ((letters != 0 && ends && letters != 3) || text[i] == '#') return false;
   }
   return fields == 5;

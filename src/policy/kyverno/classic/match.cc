@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/join.h"
+#include "base/strings.h"
 #include "base/work_meter.h"
 #include "doc/accessors.h"
 #include "doc/metadata.h"
@@ -36,17 +37,6 @@ bool IsLowerCase(std::string_view text) {
   return std::none_of(text.begin(), text.end(), [](char c) { return c >= 'A' && c <= 'Z'; });
 }
 
-std::vector<std::string_view> Split(std::string_view text, char separator) {
-  std::vector<std::string_view> out;
-  for (std::size_t end = text.find(separator); end != std::string_view::npos;
-       end = text.find(separator)) {
-    out.push_back(text.substr(0, end));
-    text.remove_prefix(end + 1);
-  }
-  out.push_back(text);
-  return out;
-}
-
 bool MatchesAny(const std::vector<std::string>& patterns, std::string_view text) {
   return std::any_of(patterns.begin(), patterns.end(),
                      [&](const std::string& item) { return MatchWildcard(item, text); });
@@ -73,8 +63,8 @@ bool HasPair(const Value& map, std::string_view key, std::string_view value) {
 }  // namespace
 
 KindPattern KindPattern::Parse(std::string_view text) {
-  std::vector<std::string_view> parts = Split(text, '/');
-  const std::vector<std::string_view> last = Split(parts.back(), '.');
+  std::vector<std::string_view> parts = base::Split(text, '/');
+  const std::vector<std::string_view> last = base::Split(parts.back(), '.');
   parts.pop_back();
   parts.insert(parts.end(), last.begin(), last.end());
   const auto make = [](std::string_view group, std::string_view version, std::string_view kind,

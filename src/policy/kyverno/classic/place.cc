@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "base/strings.h"
 #include "doc/path.h"
 
 namespace portcullis::policy::kyverno::classic {
@@ -34,10 +35,7 @@ bool FindPart(const Value& at, const Value& part, doc::Path& path) {
   return false;
 }
 
-bool IsNameChar(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
-         c == '-';
-}
+bool IsNameChar(char c) { return base::IsWordCharacter(c) || c == '-'; }
 
 // Reads the members behind `root` in an expression: `.spec.containers[0].image`. False if what
 // follows chooses among several, so that no single member is meant.

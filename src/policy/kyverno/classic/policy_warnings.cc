@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/shorten.h"
+#include "base/strings.h"
 #include "base/text.h"
 #include "doc/path.h"
 #include "doc/value.h"
@@ -33,10 +34,7 @@ void WarnOfSubresource(std::string_view text, std::span<const std::string_view> 
                        std::vector<std::string>& warnings) {
   const auto names = [&](std::string_view part) {
     return std::any_of(kinds.begin(), kinds.end(), [&](std::string_view kind) {
-      std::string lower(kind);
-      std::transform(lower.begin(), lower.end(), lower.begin(),
-                     [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
-      return lower.find(part) != std::string::npos;
+      return base::Lower(kind).find(part) != std::string::npos;
     });
   };
   const auto has = [&](std::string_view part) { return text.find(part) != std::string_view::npos; };
@@ -76,17 +74,11 @@ bool LeavesOutControllers(const Value& document) {
       annotations == nullptr ? std::string_view()
                              : annotations->StringAt("pod-policies.kyverno.io/autogen-controllers");
   if (value.empty() || value == "none") return false;
-  std::vector<std::string> names(1);
-  for (const char c : value) {
-    if (c == ',') {
-      names.emplace_back();
-    } else {
-      names.back() += c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
-    }
-  }
+  const std::string lower = base::Lower(value);
+  std::vector<std::string_view> names = base::Split(lower, ',');
   std::sort(names.begin(), names.end());
   return names !=
-         std::vector<std::string>{"cronjob", "daemonset", "deployment", "job", "statefulset"};
+         std::vector<std::string_view>{"cronjob", "daemonset", "deployment", "job", "statefulset"};
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/strings.h"
 #include "doc/edit.h"
 #include "doc/fields.h"
 #include "json/json.h"
@@ -195,8 +196,7 @@ class CrdBuilder : DocumentLiterals {
   static constexpr std::string_view kPreserve = "x-kubernetes-preserve-unknown-fields";
 
   Value Names(const CrdKind& kind) const {
-    std::string singular = kind.kind;
-    for (char& c : singular) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    const std::string singular = base::Lower(kind.kind);
     const std::string plural =
         singular.ends_with('y') ? singular.substr(0, singular.size() - 1) + "ies" : singular + "s";
     doc::MapBuilder names(Object({{"kind", Text(kind.kind)},

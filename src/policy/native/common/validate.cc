@@ -8,6 +8,7 @@
 
 #include "base/join.h"
 #include "base/shorten.h"
+#include "base/strings.h"
 #include "go/text.h"
 #include "json/json.h"
 #include "schema/generated_names.h"
@@ -62,10 +63,7 @@ void ValidateParamKind(const doc::Value& param_kind, std::string_view path, Fiel
     errors.Required(Child(path, "kind"));
     return;
   }
-  std::string lower(kind);
-  std::transform(lower.begin(), lower.end(), lower.begin(), [](char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  });
+  const std::string lower = base::Lower(kind);
   if (const auto messages = schema::ValidateDns1035Label(lower); !messages.empty()) {
     errors.Invalid(Child(path, "kind"), kind,
                    "may have mixed case, but should otherwise match: " + base::Join(messages, ","));
@@ -179,9 +177,7 @@ void ValidateAnnotations(const Value& metadata, FieldErrors& errors) {
   const std::string path = "metadata.annotations";
   std::size_t bytes = 0;
   for (const auto& [key, value] : Sorted(metadata, "annotations")) {
-    std::string lower(key);
-    for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-    AddAll(schema::ValidateQualifiedName(lower), path, key, errors);
+    AddAll(schema::ValidateQualifiedName(base::Lower(key)), path, key, errors);
     bytes += key.size() + value.size();
   }
   if (bytes > kAnnotationBytes) errors.TooLong(path, kAnnotationBytes);
