@@ -89,6 +89,7 @@ struct Error {
   std::string path;     // field path, `spec.validations[0].expression`; empty = whole document
   SourceSpan span;
   std::string hint;  // our own help beside the compatible text ("did you mean ...")
+  std::vector<std::string> hint_edits;  // the code that `hint` proposes (base/hint.h)
 
   Error() = default;
   Error(ErrorCode c, std::string m) : code(c), message(std::move(m)) {}

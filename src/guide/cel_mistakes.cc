@@ -48,7 +48,7 @@ class QuantityComparisons {
       return {};
     }
     const std::string meant = Parsed(left) + ".compareTo(" + Parsed(right) + ") " + op + " 0";
-    return Mistake{text, "write `" + Corrected(ast_, id, meant) + "`", node.position};
+    return Mistake{text, "write " + base::Edit(Corrected(ast_, id, meant)), node.position};
   }
 
  private:
@@ -128,7 +128,7 @@ struct PatchPlace {
 
 // Returns the help for an atomic field. Only the keys of a map get a patch. Whether a list is to be
 // extended or replaced, and which item of a list is meant, is for the author to say.
-std::string HelpForAtomicField(const cel::Ast& ast, ExprId id, const PatchPlace& field) {
+base::Hint HelpForAtomicField(const cel::Ast& ast, ExprId id, const PatchPlace& field) {
   if (field.is_in_list) {
     return "use patchType JSONPatch: append the whole item to its list, or set this field at the "
            "index of the item that you mean";
@@ -143,7 +143,8 @@ std::string HelpForAtomicField(const cel::Ast& ast, ExprId id, const PatchPlace&
                                 OneLineOf(ast, parts[i + 1].expr)));
   }
   if (field.members.is_flat_map() && !keys.empty() && 2 * keys.size() == parts.size())
-    return "use patchType JSONPatch, with `" + field.AddIfAbsent() + "[" + base::Join(keys) + "]`";
+    return "use patchType JSONPatch, with " +
+           base::Edit(field.AddIfAbsent() + "[" + base::Join(keys) + "]");
   if (!field.members.is_list()) return "use patchType JSONPatch, which replaces the whole field";
   return "use patchType JSONPatch: append each item if the object has the list, and otherwise add "
          "the list; adding the list always would replace the items that it has";
@@ -211,7 +212,7 @@ std::optional<Mistake> UnescapedPath(const cel::Ast& ast, ExprId path, const Mem
     start -= std::min(start, text_of(piece).size());
   }
   return Mistake{"a `/` in a key of a JSON Patch path must be written `~1`",
-                 "write `" + Corrected(ast, path, base::Join(meant, " + ")) + "`",
+                 "write " + base::Edit(Corrected(ast, path, base::Join(meant, " + "))),
                  ast.node(pieces.front()).position};
 }
 
@@ -325,7 +326,8 @@ std::vector<Mistake> AtomicFields(std::string_view source, const KnownVariables&
   }
   if (!is_kyverno) return out;
   for (Mistake& mistake : out)
-    mistake.hint += "; or set evaluation.useServerSideApply, which replaces the whole field";
+    mistake.hint =
+        mistake.hint + "; or set evaluation.useServerSideApply, which replaces the whole field";
   return out;
 }
 

@@ -12,13 +12,14 @@
 #include <string_view>
 #include <vector>
 
+#include "base/hint.h"
 #include "guide/members.h"
 
 namespace portcullis::guide {
 
 struct Mistake {
   std::string text;
-  std::string hint;
+  base::Hint hint;
   std::uint32_t position = 0;  // in the expression, in code points
 };
 

@@ -28,6 +28,7 @@ using cel::TypeKind;
 struct Name {
   std::string_view written;
   std::string_view meant;
+  std::string_view or_meant = {};
 };
 
 // Variables and constants by the names that people try.
@@ -72,8 +73,8 @@ constexpr std::array kFunctions = {
     Name{"toUpperCase", "x.upperAscii()"},
     Name{"upper", "x.upperAscii()"},
     Name{"strip", "x.trim()"},
-    Name{"includes", "'a' in list` or `text.contains('a')"},
-    Name{"has", "has(object.spec)` or `'a' in map"},
+    Name{"includes", "'a' in list", "text.contains('a')"},
+    Name{"has", "has(object.spec)", "'a' in map"},
     Name{"hasPrefix", "x.startsWith('a')"},
     Name{"hasSuffix", "x.endsWith('a')"},
     Name{"any", "list.exists(x, x.name == 'a')"},
@@ -121,12 +122,12 @@ class CheckHelp {
  public:
   CheckHelp(const cel::Env& env, const cel::CheckedAst& checked) : env_(env), checked_(checked) {}
 
-  std::string For(const cel::Issue& issue) const {
+  base::Hint For(const cel::Issue& issue) const {
     const std::string_view message = issue.message;
     if (message.starts_with("undeclared reference to '")) return Undeclared(issue.position);
     if (message.starts_with("found no matching overload for '")) return NoOverload(issue.position);
     if (message.starts_with("undefined field '")) return UnknownField(message);
-    if (std::string help = MixedLiteral(issue.position); !help.empty()) return help;
+    if (base::Hint help = MixedLiteral(issue.position); !help.empty()) return help;
     if (message.starts_with("expected type 'bool' but found '")) {
       return "a condition must be a bool: compare the value with another";
     }
@@ -157,7 +158,7 @@ class CheckHelp {
   }
 
   // An item of a list or a value of a map whose type is not that of the first one.
-  std::string MixedLiteral(std::uint32_t position) const {
+  base::Hint MixedLiteral(std::uint32_t position) const {
     const cel::Ast& ast = checked_.ast;
     for (ExprId id = 1; id < ast.size(); ++id) {
       const Expr& node = ast.node(id);
@@ -168,16 +169,15 @@ class CheckHelp {
         if (ast.node(parts[i].expr).position != position ||
             cel::TypesEqual(TypeOf(parts[i].expr), TypeOf(parts[first].expr)))
           continue;
-        return std::string(
-                   "all values of a list or map must have one type: wrap each, as in `dyn(") +
-               cel::Unparse(ast, parts[i].expr) + ")`" +
+        return "all values of a list or map must have one type: wrap each, as in " +
+               base::Edit("dyn(" + cel::Unparse(ast, parts[i].expr) + ")") +
                (first == 1 ? ", or in a mutation give the map its Object type" : "");
       }
     }
     return {};
   }
 
-  std::string Undeclared(std::uint32_t position) const {
+  base::Hint Undeclared(std::uint32_t position) const {
     const Expr* call = NodeAt(position, [&](const Expr& node) {
       return node.kind == ExprKind::kCall && env_.FindFunction(node.name) == nullptr;
     });
@@ -188,10 +188,10 @@ class CheckHelp {
     return name == nullptr ? std::string() : UnknownVariable(name->name);
   }
 
-  std::string UnknownVariable(std::string_view name) const {
+  base::Hint UnknownVariable(std::string_view name) const {
     if (IsBareKey(name)) {
-      return "the keys of a map need quotes; an apply configuration is written "
-             "`Object{metadata: Object.metadata{labels: {'team': 'web'}}}`";
+      return "the keys of a map need quotes; an apply configuration is written " +
+             base::Edit("Object{metadata: Object.metadata{labels: {'team': 'web'}}}");
     }
     if (IsVariableOfPolicy(name)) return DidYouMean("variables." + std::string(name));
     for (const Name& known : kVariables) {
@@ -247,7 +247,7 @@ class CheckHelp {
            env_.FindField(variables->name, name) != nullptr;
   }
 
-  std::string UnknownFunction(const Expr& call) const {
+  base::Hint UnknownFunction(const Expr& call) const {
     const std::string name(call.name);
     if (call.target == cel::kNoExpr) {
       std::vector<std::string> globals = {"has"};
@@ -258,7 +258,7 @@ class CheckHelp {
           globals.push_back(function);
         }
       }
-      if (const std::string meant = Alias(name); !meant.empty()) return meant;
+      if (base::Hint meant = Alias(name); !meant.empty()) return meant;
       const std::string_view near = base::ClosestName(name, globals);
       return near.empty() ? std::string() : DidYouMean(near);
     }
@@ -280,19 +280,20 @@ class CheckHelp {
     if (const std::string_view near = base::ClosestName(name, methods); !near.empty()) {
       return DidYouMean(near);
     }
-    if (const std::string meant = Alias(name); !meant.empty()) return meant;
+    if (base::Hint meant = Alias(name); !meant.empty()) return meant;
     if (!is_known) return {};
     methods.resize(methods.size() - 5);
     return WithArticle(TypeText(receiver)) + " has " + base::JoinSome(methods, kMostNames);
   }
 
-  static std::string Alias(std::string_view name) {
+  static base::Hint Alias(std::string_view name) {
     if (name == "forEach" || name == "find")
       return "CEL loops over a list with the macros all, exists, filter and map";
     if (name == "now") return "only Kyverno's policies have a clock, in the library `time`";
     for (const Name& known : kFunctions) {
       if (base::EditDistance(name, known.written, 0) == 0) {
-        return "write `" + std::string(known.meant) + "`";
+        return "write " + base::Edit(std::string(known.meant)) +
+               (known.or_meant.empty() ? "" : " or " + base::Edit(std::string(known.or_meant)));
       }
     }
     return {};
@@ -309,7 +310,7 @@ class CheckHelp {
     return near.empty() || near == field ? std::string() : DidYouMean(near);
   }
 
-  std::string NoOverload(std::uint32_t position) const {
+  base::Hint NoOverload(std::uint32_t position) const {
     const Expr* call = NodeAt(position, [&](const Expr& node) {
       return node.kind == ExprKind::kCall && env_.FindFunction(node.name) != nullptr;
     });
@@ -325,7 +326,7 @@ class CheckHelp {
     return OfFunction(*call);
   }
 
-  std::string OfTwo(const Expr& call, ExprId left, ExprId right) const {
+  base::Hint OfTwo(const Expr& call, ExprId left, ExprId right) const {
     const Type& a = TypeOf(left);
     const Type& b = TypeOf(right);
     const std::string name(WrittenName(call.name));
@@ -333,7 +334,8 @@ class CheckHelp {
                               WithArticle(TypeText(b));
     if (call.name == "@in") {
       if (IsText(b))
-        return "`in` searches lists and maps; for a substring, use `text.contains('a')`";
+        return "`in` searches lists and maps; for a substring, use " +
+               base::Edit("text.contains('a')");
       return sides + ": `in` needs a list of the same type, or a map with keys of that type";
     }
     if (call.name == "_[_]") {
@@ -347,7 +349,7 @@ class CheckHelp {
         return sides + ": write " + std::string(node.value.as_string()) + " without quotes";
       }
       if (IsOrdering(call.name)) return sides + ": convert the string with `int(x)`";
-      return sides + ": convert with `string(x)` or `int(x)`";
+      return sides + ": convert with `string(x)", "int(x)`";
     }
     for (const Type* type : {&a, &b}) {
       const std::string text = TypeText(*type);
@@ -355,7 +357,8 @@ class CheckHelp {
         return sides + ": compare with `a.isLessThan(b)`, `a.isGreaterThan(b)`, `a.compareTo(b)`";
       }
       if (text == "timestamp" || text == "duration") {
-        return sides + ": write `duration('5m')`, `timestamp('2026-01-31T12:00:00Z')`";
+        return sides + ": write " + base::Edit("duration('5m')") + ", " +
+               base::Edit("timestamp('2026-01-31T12:00:00Z')");
       }
     }
     return sides + ", and " + Quoted(name) + " needs operands of the same type";
@@ -415,14 +418,14 @@ const cel::Issue& FirstOf(const cel::Issues& issues) {
 
 }  // namespace
 
-std::string HelpForExpression(const cel::Env& env, std::string_view source) {
+base::Hint HelpForExpression(const cel::Env& env, std::string_view source) {
   cel::Ast ast;
   cel::Issues issues;
   cel::CheckedAst checked;
   const bool parses = cel::Parse(source, env.options.parser, ast, issues);
   if ((parses && cel::Check(env, std::move(ast), checked, issues)) || issues.empty()) return {};
   const cel::Issue& first = FirstOf(issues);
-  if (std::string help = HelpForHyphenInCel(source, first.position); !help.empty()) return help;
+  if (base::Hint help = HelpForHyphenInCel(source, first.position); !help.empty()) return help;
   return parses ? CheckHelp(env, checked).For(first) : HelpForSyntax(source, first.message);
 }
 

@@ -15,20 +15,20 @@
 #include <string_view>
 #include <vector>
 
+#include "base/hint.h"
 #include "cel/check/env.h"
 
 namespace portcullis::guide {
 
 // Of an expression that does not compile in `env`. Empty when nothing better can be said than the
 // error says.
-std::string HelpForExpression(const cel::Env& env, std::string_view source);
+base::Hint HelpForExpression(const cel::Env& env, std::string_view source);
 
 // Of an expression that failed while it was evaluated. `error` is what was said, `path` and `value`
 // the member of the object behind it with its JSON text, as results have them; both may be empty.
 // `has_null_params`: the policy declares a parameter, but no binding has given it one.
-std::string HelpForEvaluation(std::string_view error, std::string_view source,
-                              std::string_view path, std::string_view value,
-                              bool has_null_params = false);
+base::Hint HelpForEvaluation(std::string_view error, std::string_view source, std::string_view path,
+                             std::string_view value, bool has_null_params = false);
 
 // Returns true if `error` is about an absent key, and the expression reads a key of that name.
 bool MayHaveReadAbsentKey(std::string_view error, std::string_view source);

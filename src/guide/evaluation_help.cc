@@ -50,16 +50,19 @@ std::string_view LastStep(std::string_view path) {
 
 // An object that is there has metadata, so one without it is null. Of the two only `oldObject` can
 // be null when the expression reads both, unless the request deletes.
-std::string HelpForNullObject(const cel::Ast& ast, std::string_view key) {
+base::Hint HelpForNullObject(const cel::Ast& ast, std::string_view key) {
   const auto reads = [&](std::string_view object) {
     return FindPath(ast, std::string(object) + "." + std::string(key)) != cel::kNoExpr;
   };
   if (!reads("oldObject") && (key != "metadata" || !reads("object"))) return {};
   if (!reads("oldObject"))
-    return "`object` is null on DELETE: write `request.operation == 'DELETE' || (...)`";
+    return "`object` is null on DELETE: write " +
+           base::Edit("request.operation == 'DELETE' || (...)");
   // An expression that reads only `oldObject` may be meant for DELETE too.
-  return std::string("`oldObject` is null on CREATE: write `request.operation ") +
-         (FindPath(ast, "object") == cel::kNoExpr ? "== 'CREATE'" : "!= 'UPDATE'") + " || (...)`";
+  return "`oldObject` is null on CREATE: write " +
+         base::Edit(FindPath(ast, "object") == cel::kNoExpr
+                        ? "request.operation == 'CREATE' || (...)"
+                        : "request.operation != 'UPDATE' || (...)");
 }
 
 // Returns the `a` of `a.b` or `a[b]`, or kNoExpr for any other node.
@@ -129,7 +132,7 @@ std::optional<std::string_view> KeyOfCelError(std::string_view error) {
 // Returns the help for the read of an absent field. It makes the whole chain of reads around that
 // node optional, because the next object may lack another field of the chain. It always ends in a
 // plain value, because an optional value is unequal to every constant, and `!=` would always hold.
-std::string HelpForAbsentField(const cel::Ast& ast, cel::ExprId absent) {
+base::Hint HelpForAbsentField(const cel::Ast& ast, cel::ExprId absent) {
   cel::ExprId last = absent;
   std::size_t steps_after_absent = 0;
   bool is_read_as_optional = false;
@@ -153,9 +156,10 @@ std::string HelpForAbsentField(const cel::Ast& ast, cel::ExprId absent) {
   const std::string start = OneLineOf(ast, root);
   const std::string read = OptionalRead(IsOperator(ast.node(root).name) ? "(" + start + ")" : start,
                                         steps, steps.size() - 1 - steps_after_absent);
-  if (is_read_as_optional) return "make this step optional too: `" + read + "`";
-  if (ast.node(last).test_only) return "in place of `has(...)`, write `" + read + ".hasValue()`";
-  return "give it a default: `" + read + ".orValue(DEFAULT)`";
+  if (is_read_as_optional) return "make this step optional too: " + base::Edit(read);
+  if (ast.node(last).test_only)
+    return "in place of `has(...)`, write " + base::Edit(read + ".hasValue()");
+  return "give it a default: " + base::Edit(read + ".orValue(DEFAULT)");
 }
 
 // Reading a parameter as optional would hide that the policy never gets it.
@@ -178,14 +182,14 @@ std::string HelpForParams(const cel::Ast& ast, std::string_view key, bool has_nu
          "`: add it to the object that `paramRef` selects, or correct `paramRef`";
 }
 
-std::string HelpForKey(const cel::Ast& ast, std::string_view key, bool has_null_params) {
+base::Hint HelpForKey(const cel::Ast& ast, std::string_view key, bool has_null_params) {
   if (std::string help = HelpForParams(ast, key, has_null_params); !help.empty()) return help;
   if (key == "metadata" || key == "spec") {
-    if (std::string help = HelpForNullObject(ast, key); !help.empty()) return help;
+    if (base::Hint help = HelpForNullObject(ast, key); !help.empty()) return help;
   }
   if (const cel::ExprId id = FindReadOfKey(ast, key); id != cel::kNoExpr)
     return HelpForAbsentField(ast, id);
-  return "give it a default: `MAP[?" + CelString(key) + "].orValue(DEFAULT)`";
+  return "give it a default: " + base::Edit("MAP[?" + CelString(key) + "].orValue(DEFAULT)");
 }
 
 // Which parts of a comparison have types that do not go together.
@@ -233,8 +237,8 @@ bool MayHaveReadAbsentKey(std::string_view error, std::string_view source) {
   return key && ParseAnyCel(source, ast) && FindReadOfKey(ast, *key) != cel::kNoExpr;
 }
 
-std::string HelpForEvaluation(std::string_view error, std::string_view source,
-                              std::string_view path, std::string_view value, bool has_null_params) {
+base::Hint HelpForEvaluation(std::string_view error, std::string_view source, std::string_view path,
+                             std::string_view value, bool has_null_params) {
   const std::optional<std::string_view> key = KeyOfCelError(error);
   const bool is_overload = error.find("no such overload") != std::string_view::npos;
   if (key || is_overload) {
@@ -247,7 +251,8 @@ std::string HelpForEvaluation(std::string_view error, std::string_view source,
       error.find("]: expected map, got &{map[") != std::string_view::npos) {
     const std::vector<Mistake> mistakes = UntypedListItems(source, nullptr);
     if (!mistakes.empty()) return mistakes.front().hint;
-    return "give each item of a list its type, as in `Object.spec.volumes{name: 'scratch'}`";
+    return "give each item of a list its type, as in " +
+           base::Edit("Object.spec.volumes{name: 'scratch'}");
   }
   if (error.find("may not mutate atomic") != std::string_view::npos) {
     return "an apply configuration cannot change it: use patchType JSONPatch; `portcullis check` "
@@ -262,7 +267,7 @@ std::string HelpForEvaluation(std::string_view error, std::string_view source,
     return "give it a default: `LIST[?0].orValue(DEFAULT)`";
   }
   if (error.find("expected iterable type") != std::string_view::npos) {
-    return "the list is null: read it as `(LIST == null ? [] : LIST)`";
+    return "the list is null: read it as " + base::Edit("(LIST == null ? [] : LIST)");
   }
   if (error.find("division by zero") != std::string_view::npos ||
       error.find("modulus by zero") != std::string_view::npos) {

@@ -14,7 +14,7 @@ namespace portcullis::guide {
 namespace {
 
 std::string Help(std::string_view source, std::string_view environment = "kyverno-vpol") {
-  return HelpForExpression(*cel::EnvironmentByName(environment), source);
+  return HelpForExpression(*cel::EnvironmentByName(environment), source).text;
 }
 
 TEST(ErrorHelpTest, SaysWhatWasMeant) {
@@ -58,15 +58,16 @@ TEST(ErrorHelpTest, SaysWhatWasMeant) {
 TEST(ErrorHelpTest, GivesAnAbsentFieldADefault) {
   EXPECT_NE(HelpForEvaluation("error: no such key: labels", "object.metadata.labels.team == 'a'",
                               "metadata.labels.team", "")
-                .find("`object.metadata.?labels.team.orValue(DEFAULT)`"),
+                .text.find("`object.metadata.?labels.team.orValue(DEFAULT)`"),
             std::string::npos);
   EXPECT_NE(HelpForEvaluation("no such key: team", "object.metadata.labels['team'] == 'a'", "", "")
-                .find("`object.metadata.?labels['team'].orValue(DEFAULT)`"),
+                .text.find("`object.metadata.?labels['team'].orValue(DEFAULT)`"),
             std::string::npos);
   EXPECT_EQ(
-      HelpForEvaluation("no such overload", "object.spec.replicas < 5", "spec.replicas", "\"3\""),
+      HelpForEvaluation("no such overload", "object.spec.replicas < 5", "spec.replicas", "\"3\"")
+          .text,
       "`spec.replicas` is a string, and `5` an int: convert it, `int(...)`");
-  EXPECT_EQ(HelpForEvaluation("it is too late", "true", "", ""), "");
+  EXPECT_EQ(HelpForEvaluation("it is too late", "true", "", "").text, "");
 }
 
 TEST(ErrorHelpTest, ReadsTheServersText) {

@@ -59,30 +59,33 @@ std::string_view DottedKeyOfFlatMap(std::string_view source) {
 
 }  // namespace
 
-std::string HelpForHyphenInCel(std::string_view source, std::size_t position) {
+base::Hint HelpForHyphenInCel(std::string_view source, std::size_t position) {
   const auto starts_code_point = [](unsigned char c) { return (c & 0xC0U) != 0x80U; };
   for (const std::string_view key : HyphenatedKeys(source)) {
     const auto start =
         static_cast<std::size_t>(std::count_if(source.begin(), key.begin(), starts_code_point));
     if (position < start || position >= start + key.size()) continue;
     const std::string quoted = "'" + std::string(key) + "'";
-    return "a key with a hyphen needs quotes: read it with `map[" + quoted +
-           "]`, and test for it with `" + quoted + " in map`";
+    return "a key with a hyphen needs quotes: read it with " + base::Edit("map[" + quoted + "]") +
+           ", and test for it with " + base::Edit(quoted + " in map");
   }
   return {};
 }
 
-std::string HelpForUnquotedKey(std::string_view source) {
+base::Hint HelpForUnquotedKey(std::string_view source) {
   if (const std::string_view key = DottedKeyOfFlatMap(source); !key.empty())
-    return "a key with a dot or a slash needs double quotes: write `.\"" + std::string(key) + "\"`";
+    return "a key with a dot or a slash needs double quotes: write " +
+           base::Edit(".\"" + std::string(key) + "\"");
   const auto has_slash = [](std::string_view rest) {
     return LeadingKey(rest, "_-/").find('/') != std::string_view::npos;
   };
   if (std::ranges::any_of(TextsAfterDots(source), has_slash))
-    return "a key with a slash needs double quotes around all of it, as in `.\"example.com/team\"`";
+    return "a key with a slash needs double quotes around all of it, as in " +
+           base::Edit(".\"example.com/team\"");
   const std::vector<std::string_view> keys = HyphenatedKeys(source);
   if (keys.empty()) return {};
-  return "a key with a hyphen needs double quotes: write `.\"" + std::string(keys.front()) + "\"`";
+  return "a key with a hyphen needs double quotes: write " +
+         base::Edit(".\"" + std::string(keys.front()) + "\"");
 }
 
 }  // namespace portcullis::guide

@@ -154,8 +154,8 @@ std::vector<std::string_view> OrOperandsAt(std::string_view source, std::size_t 
   return {};
 }
 
-std::string AdviceToKeepFalse(std::span<const std::string_view> fields, std::string_view fallback,
-                              const KnownVariables& variables) {
+base::Hint AdviceToKeepFalse(std::span<const std::string_view> fields, std::string_view fallback,
+                             const KnownVariables& variables) {
   const auto may_be_false = [&](std::string_view field) {
     return IsFieldThatMayBeFalse(field, variables);
   };
@@ -168,18 +168,19 @@ std::string AdviceToKeepFalse(std::span<const std::string_view> fields, std::str
   if (HasBooleanFallback(fields, variables, /*is_used_as_boolean=*/true)) return call(fallback);
   // Between two different boolean fields, `||` may be meant as a logical OR.
   if (fields.size() > 1) {
-    return call(fallback) + " for the first field that is set, or `" +
-           WithVariablesShown(base::Join(fields, " || ")) +
-           " || `false`` to test whether any is true";
+    return call(fallback) + " for the first field that is set, or " +
+           base::Edit(WithVariablesShown(base::Join(fields, " || ")) + " || `false`") +
+           " to test whether any is true";
   }
   const Members value = ValueOfJmespath(fields.front(), variables);
   if (value.omits_zero())
     return call("`false`") + ", because the API server omits this field if it is false";
   const bool may_be_string = !value.Is(schema::NodeKind::kBoolean);
   if (!may_be_string || fallback == "''" || fallback.starts_with('`')) return call(fallback);
-  return call(fallback) + ", or `" +
-         WithVariablesShown(std::string(fields.front()) + " || " + std::string(fallback)) +
-         "` if the field is a string";
+  return call(fallback) + ", or " +
+         base::Edit(
+             WithVariablesShown(std::string(fields.front()) + " || " + std::string(fallback))) +
+         " if the field is a string";
 }
 
 bool HasBooleanFallback(std::span<const std::string_view> operands, const KnownVariables& variables,
@@ -198,8 +199,8 @@ bool HasBooleanFallback(std::span<const std::string_view> operands, const KnownV
   return false;
 }
 
-std::string AdviceToWriteNotNull(std::span<const std::string_view> operands) {
-  return WithVariablesShown("write `not_null(" + base::Join(operands) + ")`");
+base::Hint AdviceToWriteNotNull(std::span<const std::string_view> operands) {
+  return "write " + base::Edit(WithVariablesShown("not_null(" + base::Join(operands) + ")"));
 }
 
 }  // namespace portcullis::guide

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/hint.h"
 #include "doc/path.h"
 #include "doc/value.h"
 #include "guide/members.h"
@@ -40,10 +41,10 @@ std::string WithDefault(std::string_view field, const KnownVariables& variables,
 // They are views into `source`. There are fewer than two if the token is not in such an expression.
 std::vector<std::string_view> OrOperandsAt(std::string_view source, std::size_t offset);
 
-// Returns the advice to use `not_null` instead of `FIELDS || fallback`. Returns an empty string if
+// Returns the advice to use `not_null` instead of `FIELDS || fallback`. Returns an empty hint if
 // `||` is right, because none of the fields can be `false`.
-std::string AdviceToKeepFalse(std::span<const std::string_view> fields, std::string_view fallback,
-                              const KnownVariables& variables);
+base::Hint AdviceToKeepFalse(std::span<const std::string_view> fields, std::string_view fallback,
+                             const KnownVariables& variables);
 
 // Returns true if two operands of `||` are fields with the same last key that may be `false`, such
 // as a container's `runAsNonRoot` and its Pod's. The second is then a fallback, and no logical OR.
@@ -52,7 +53,7 @@ bool HasBooleanFallback(std::span<const std::string_view> operands, const KnownV
                         bool is_used_as_boolean);
 
 // Returns the advice to write `not_null` with these operands.
-std::string AdviceToWriteNotNull(std::span<const std::string_view> operands);
+base::Hint AdviceToWriteNotNull(std::span<const std::string_view> operands);
 
 }  // namespace portcullis::guide
 

@@ -13,20 +13,25 @@ namespace {
 
 struct Habit {
   std::string_view written;
-  std::string_view help;
+  const char* help;
+  // If `edit` is set, the hint goes on with that code and then `after`.
+  const char* edit = nullptr;
+  const char* after = "";
+
+  base::Hint ToHint() const { return edit == nullptr ? help : help + base::Edit(edit) + after; }
 };
 
 // What starts so is no CEL wherever it stands. Longer ones first.
 constexpr std::array kOperators = {
     Habit{"!==", "write `!=`"},
     Habit{"===", "write `==`"},
-    Habit{"=>", "CEL has no arrow functions: write `list.all(x, x.name != '')`"},
-    Habit{"->", "CEL has no arrow functions: write `list.all(x, x.name != '')`"},
-    Habit{"=~", "write `text.matches('^a')` for regular expressions"},
+    Habit{"=>", "CEL has no arrow functions: write ", "list.all(x, x.name != '')"},
+    Habit{"->", "CEL has no arrow functions: write ", "list.all(x, x.name != '')"},
+    Habit{"=~", "write ", "text.matches('^a')", " for regular expressions"},
     Habit{":=", "an expression cannot assign variables: declare it in `spec.variables`"},
     Habit{"<>", "write `!=`"},
     Habit{"{{", "`{{ }}` is ClusterPolicy syntax: in CEL write `object.spec`, `request.name`"},
-    Habit{"${", "CEL has no string interpolation: concatenate with `+`, `'a' + name`"},
+    Habit{"${", "CEL has no string interpolation: concatenate with `+`, ", "'a' + name"},
     Habit{";", "an expression cannot contain `;`"},
     Habit{"#", "a comment starts with `//`"},
 };
@@ -40,16 +45,16 @@ constexpr std::array kWords = {
     Habit{"or", "`or` is written `||`"},
     Habit{"AND", "`AND` is written `&&`"},
     Habit{"OR", "`OR` is written `||`"},
-    Habit{"not", "`a not in b` is written `!(a in b)`"},
+    Habit{"not", "`a not in b` is written ", "!(a in b)"},
     Habit{"is", "`is` is written `==`"},
     Habit{"eq", "`eq` is written `==`"},
     Habit{"ne", "`ne` is written `!=`"},
     Habit{"lt", "`lt` is written `<`"},
     Habit{"gt", "`gt` is written `>`"},
     Habit{"mod", "`mod` is written `%`"},
-    Habit{"like", "write `text.matches('^a')` for regular expressions"},
-    Habit{"then", "write `condition ? a : b`"},
-    Habit{"else", "write `condition ? a : b`"},
+    Habit{"like", "write ", "text.matches('^a')", " for regular expressions"},
+    Habit{"then", "write ", "condition ? a : b"},
+    Habit{"else", "write ", "condition ? a : b"},
 };
 
 std::string At(std::string_view source, std::size_t at) {
@@ -62,9 +67,9 @@ class Reader {
  public:
   explicit Reader(std::string_view source) : source_(source) {}
 
-  std::string Find() {
+  base::Hint Find() {
     while (at_ < source_.size()) {
-      std::string help = Next();
+      base::Hint help = Next();
       if (!help.empty()) return help;
     }
     if (!open_.empty()) {
@@ -81,7 +86,7 @@ class Reader {
   std::string_view rest() const { return source_.substr(at_); }
 
   // Reads one token. Not empty: what is wrong with it.
-  std::string Next() {
+  base::Hint Next() {
     const char c = source_[at_];
     if (c == ' ' || c == '\t' || c == '\n' || c == '\r') {
       ++at_;
@@ -100,7 +105,7 @@ class Reader {
     return Sign(c);
   }
 
-  std::string Text() {
+  base::Hint Text() {
     const std::size_t start = at_;
     const char quote = source_[at_];
     const std::string_view triple = source_.substr(at_, 3);
@@ -124,7 +129,7 @@ class Reader {
            std::string(1, quote);
   }
 
-  std::string Word() {
+  base::Hint Word() {
     const std::size_t start = at_;
     while (at_ < source_.size() && base::IsWordCharacter(source_[at_])) ++at_;
     const std::string_view word = source_.substr(start, at_ - start);
@@ -140,7 +145,7 @@ class Reader {
     const bool is_member = last_operator_ == ".";
     if (had_value_ && !is_member) {
       for (const Habit& habit : kWords) {
-        if (word == habit.written) return std::string(habit.help);
+        if (word == habit.written) return habit.ToHint();
       }
       if (word == "contains" || word == "startsWith" || word == "endsWith" || word == "matches") {
         return "`" + std::string(word) + "` is a string method: `a." + std::string(word) + "(b)`";
@@ -151,8 +156,9 @@ class Reader {
     const bool before_value =
         next != std::string_view::npos && next != at_ &&
         (base::IsWordCharacter(source_[next]) || source_[next] == '\'' || source_[next] == '"');
-    if (!is_member && before_value && word == "not") return "`not x` is written `!x`";
-    if (!is_member && word == "if") return "write `condition ? a : b`";
+    if (!is_member && before_value && word == "not")
+      return "`not x` is written " + base::Edit("!x");
+    if (!is_member && word == "if") return "write " + base::Edit("condition ? a : b");
     if (!is_member && before_value && (word == "let" || word == "var" || word == "const")) {
       return "an expression cannot assign variables: declare it in `spec.variables`";
     }
@@ -160,7 +166,7 @@ class Reader {
     return {};
   }
 
-  std::string Number() {
+  base::Hint Number() {
     const std::size_t start = at_;
     while (at_ < source_.size() && (base::IsWordCharacter(source_[at_]) || source_[at_] == '.'))
       ++at_;
@@ -169,16 +175,16 @@ class Reader {
     const std::string_view unit =
         letter == std::string_view::npos ? std::string_view() : number.substr(letter);
     for (const std::string_view known : {"Ki", "Mi", "Gi", "Ti", "k", "K", "M", "G", "T", "m"}) {
-      if (unit == known) return "write `quantity('" + std::string(number) + "')`";
+      if (unit == known) return "write " + base::Edit("quantity('" + std::string(number) + "')");
     }
     for (const std::string_view known : {"s", "ms", "h"}) {
-      if (unit == known) return "write `duration('" + std::string(number) + "')`";
+      if (unit == known) return "write " + base::Edit("duration('" + std::string(number) + "')");
     }
     Value();
     return {};
   }
 
-  std::string Sign(char c) {
+  base::Hint Sign(char c) {
     for (const std::string_view known : kKnown) {
       if (!rest().starts_with(known) || rest().substr(2).starts_with('=')) continue;
       at_ += 2;
@@ -186,7 +192,7 @@ class Reader {
       return {};
     }
     for (const Habit& habit : kOperators) {
-      if (rest().starts_with(habit.written)) return std::string(habit.help);
+      if (rest().starts_with(habit.written)) return habit.ToHint();
     }
     const char next = at_ + 1 < source_.size() ? source_[at_ + 1] : '\0';
     if (c == '=') return "`=` is not an operator: write `==` to compare";
@@ -236,12 +242,13 @@ class Reader {
 
 }  // namespace
 
-std::string HelpForSyntax(std::string_view source, std::string_view message) {
+base::Hint HelpForSyntax(std::string_view source, std::string_view message) {
   if (message.starts_with("invalid argument to has() macro")) {
-    return "`has` takes a field: `has(object.spec.replicas)`; for a key write `'a' in map`";
+    return "`has` takes a field: `has(object.spec.replicas)`; for a key write " +
+           base::Edit("'a' in map");
   }
   if (message.find("must be a simple name") != std::string_view::npos) {
-    return "the first argument names the element: `list.all(x, x.name != '')`";
+    return "the first argument names the element: " + base::Edit("list.all(x, x.name != '')");
   }
   return Reader(source).Find();
 }

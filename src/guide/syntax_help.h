@@ -7,10 +7,12 @@
 #include <string>
 #include <string_view>
 
+#include "base/hint.h"
+
 namespace portcullis::guide {
 
 // `message` is the parser's first error about `source`. Empty: nothing known.
-std::string HelpForSyntax(std::string_view source, std::string_view message);
+base::Hint HelpForSyntax(std::string_view source, std::string_view message);
 
 }  // namespace portcullis::guide
 

@@ -116,7 +116,7 @@ std::vector<Mistake> UntypedListItems(std::string_view source, const Members* ob
       if (std::ranges::none_of(form.item_types(), fails)) continue;
       out.push_back(
           {"an apply configuration fails if a list in it has a map as an item",
-           "give each item its type: write `" + std::string(field.field) + ": " + typed + "`",
+           "give each item its type: write " + base::Edit(std::string(field.field) + ": " + typed),
            field.position});
     }
   }

@@ -62,17 +62,16 @@ std::string_view TextBetween(std::string_view text, std::string_view before,
 }
 
 // Says what the placeholder means, if the advice has one.
-std::string WithPlaceholderExplained(std::string advice) {
-  if (advice.find(kDefaultPlaceholder) == std::string::npos) return advice;
-  return advice.append("; your ")
-      .append(kDefaultPlaceholder)
-      .append(" decides the verdict of an object without the field");
+base::Hint WithPlaceholderExplained(const base::Hint& advice) {
+  if (advice.text.find(kDefaultPlaceholder) == std::string::npos) return advice;
+  return advice + "; your " + std::string(kDefaultPlaceholder) +
+         " decides the verdict of an object without the field";
 }
 
 // Returns the help for a name that some requests have and this one lacks. It is empty if a default
 // is the right advice, and nullopt if no request has the name.
-std::optional<std::string> HelpForNameOfRequest(const jmespath::Expression& expression,
-                                                std::string_view key) {
+std::optional<base::Hint> HelpForNameOfRequest(const jmespath::Expression& expression,
+                                               std::string_view key) {
   constexpr std::string_view kOfUser = "it comes from the requester: name one with --userinfo";
   const std::string name(key);
   if (std::ranges::count(expression.root_members(), key) != 0) {
@@ -89,7 +88,7 @@ std::optional<std::string> HelpForNameOfRequest(const jmespath::Expression& expr
            "`: limit the rule with `operations` in its `match`";
   }
   if (key == "name")
-    return "background scans have no `request.name`: write `" + VariableForMetadata(key) + "`";
+    return "background scans have no `request.name`: write " + base::Edit(VariableForMetadata(key));
   if (std::ranges::count(kRequestMembers, key) == 0) return std::nullopt;
   return std::string();
 }
@@ -111,7 +110,7 @@ bool ReadsTextOrBoolean(const jmespath::Expression& expression, std::string_view
 
 }  // namespace
 
-std::string HelpForRefusedVariable(std::string_view source) {
+base::Hint HelpForRefusedVariable(std::string_view source) {
   const auto parsed = jmespath::Expression::Parse(source);
   if (!parsed.ok()) return HelpForUnquotedKey(source);
   const auto names = parsed->root_members();
@@ -119,16 +118,16 @@ std::string HelpForRefusedVariable(std::string_view source) {
   return object == names.end() ? std::string() : HelpForUndefinedName(source, *object, {}, {});
 }
 
-std::string HelpForUndefinedName(std::string_view source, std::string_view name,
-                                 std::span<const std::string> defined,
-                                 const KnownVariables& variables) {
+base::Hint HelpForUndefinedName(std::string_view source, std::string_view name,
+                                std::span<const std::string> defined,
+                                const KnownVariables& variables) {
   base::Arena arena;
   const std::vector<jmespath::syntax::Token> tokens = TokensOfName(source, name, arena);
   const std::vector<std::string_view> fields = FieldsBeforeDefault(source, tokens);
   // Returns `plain`, unless the name is the default of a field that may be `false`.
   const auto help = [&](const std::string& meant, const std::string& cause,
-                        const std::string& plain) {
-    const std::string advice = AdviceToKeepFalse(fields, meant, variables);
+                        const base::Hint& plain) {
+    const base::Hint advice = AdviceToKeepFalse(fields, meant, variables);
     return advice.empty() ? plain : cause + "`||` also replaces `false`: " + advice;
   };
   const std::string text(name);
@@ -141,8 +140,9 @@ std::string HelpForUndefinedName(std::string_view source, std::string_view name,
   }
   if (std::ranges::count(tokens, jmespath::syntax::TokenType::kQuotedIdentifier,
                          &jmespath::syntax::Token::type) != 0) {
-    return help(quoted, "JMESPath reads double quotes as a name, and ",
-                "JMESPath reads double quotes as a name: for a string, write `" + quoted + "`");
+    return help(
+        quoted, "JMESPath reads double quotes as a name, and ",
+        "JMESPath reads double quotes as a name: for a string, write " + base::Edit(quoted));
   }
   if (IsObjectOfCel(name)) return "in a variable, write `request." + text + "`";
   if (name == "true" || name == "false") {
@@ -152,7 +152,7 @@ std::string HelpForUndefinedName(std::string_view source, std::string_view name,
   if (const std::string near(base::ClosestName(name, defined)); !near.empty())
     return help(near, "did you mean `" + near + "`? ", "did you mean `" + near + "`?");
   return help(quoted, "define it in `context`, or quote it as a string; ",
-              "define it in `context`, or for a string write `" + quoted + "`");
+              "define it in `context`, or for a string write " + base::Edit(quoted));
 }
 
 std::string VariableForMetadata(std::string_view key) {
@@ -167,7 +167,7 @@ std::optional<AbsentKey> AbsentKeyIn(std::string_view error) {
   return out;
 }
 
-std::string HelpForAbsentKey(const AbsentKey& absent, const KnownVariables& variables) {
+base::Hint HelpForAbsentKey(const AbsentKey& absent, const KnownVariables& variables) {
   using jmespath::syntax::Kind;
   const std::string_view key = absent.key;
   const std::string_view source = absent.source;
@@ -176,10 +176,10 @@ std::string HelpForAbsentKey(const AbsentKey& absent, const KnownVariables& vari
   if (!parsed.ok() || !tree.ok()) return {};
   // Look for mistakes in the expression before advising a default. A default would hide them, and
   // the rule would then check nothing.
-  const std::optional<std::string> of_request = HelpForNameOfRequest(*parsed, key);
+  const std::optional<base::Hint> of_request = HelpForNameOfRequest(*parsed, key);
   if (!of_request && std::ranges::count(parsed->root_members(), key) != 0)
     return HelpForUndefinedName(source, key, {}, variables);
-  if (std::string help = HelpForUnquotedKey(source); !help.empty()) return help;
+  if (base::Hint help = HelpForUnquotedKey(source); !help.empty()) return help;
   const std::vector<UnknownMember> unknown = UnknownMembersOfJmespath(source, variables, nullptr);
   if (!unknown.empty()) return "error in the policy: " + unknown.front().Sentence();
   if (of_request && !of_request->empty()) return *of_request;
@@ -196,10 +196,10 @@ std::string HelpForAbsentKey(const AbsentKey& absent, const KnownVariables& vari
   const std::string read =
       is_path ? WithDefault(source, variables, is_number) : WithDefault("PATH", {}, is_number);
   if (is_path && absent.is_as_written)
-    return WithPlaceholderExplained(start + "`{{ " + read + " }}`");
-  return WithPlaceholderExplained(start + "write `" +
-                                  absl::StrReplaceAll(read, {{std::string(source), "PATH"}}) +
-                                  "` for the path that has `" + std::string(key) + "`");
+    return WithPlaceholderExplained(start + base::Edit("{{ " + read + " }}"));
+  return WithPlaceholderExplained(
+      start + "write " + base::Edit(absl::StrReplaceAll(read, {{std::string(source), "PATH"}})) +
+      " for the path that has `" + std::string(key) + "`");
 }
 
 }  // namespace portcullis::guide

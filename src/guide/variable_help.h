@@ -2,25 +2,26 @@
 #define PORTCULLIS_GUIDE_VARIABLE_HELP_H_
 
 // Gives help for the usual mistakes in the `{{ }}` variables of classic policies
-// (docs/variables.md). The functions are pure, and return an empty string if they have no help.
+// (docs/variables.md). The functions are pure, and return an empty hint if they have no help.
 
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 
+#include "base/hint.h"
 #include "guide/members.h"
 
 namespace portcullis::guide {
 
 // Returns the help for a variable that the loader has rejected, because a key lacks its quotes or
 // because it reads CEL's `object`.
-std::string HelpForRefusedVariable(std::string_view source);
+base::Hint HelpForRefusedVariable(std::string_view source);
 
 // Returns the help for a `name` at the root of an expression that is not among the `defined` ones.
-std::string HelpForUndefinedName(std::string_view source, std::string_view name,
-                                 std::span<const std::string> defined,
-                                 const KnownVariables& variables);
+base::Hint HelpForUndefinedName(std::string_view source, std::string_view name,
+                                std::span<const std::string> defined,
+                                const KnownVariables& variables);
 
 // The absent key and the expression that a variable's error names. Both are views into the error.
 struct AbsentKey {
@@ -38,7 +39,7 @@ struct AbsentKey {
 std::optional<AbsentKey> AbsentKeyIn(std::string_view error);
 
 // Returns the help for a variable that has read an absent key.
-std::string HelpForAbsentKey(const AbsentKey& absent, const KnownVariables& variables);
+base::Hint HelpForAbsentKey(const AbsentKey& absent, const KnownVariables& variables);
 
 // Returns the variable that gives an object's `name` or `namespace` on Pod controllers too.
 std::string VariableForMetadata(std::string_view key);

@@ -97,13 +97,13 @@ class BrokenExpressionFinder {
   }
 
  private:
-  void Add(const std::string& path, std::string message, std::string hint = {}) {
+  void Add(const std::string& path, std::string message, base::Hint hint = {}) {
     const auto is_here = [&](const base::Error& error) { return error.path == path; };
     if (std::ranges::any_of(report_.errors, is_here) || std::ranges::any_of(found_, is_here) ||
         std::ranges::any_of(report_.notes, is_here, &policy::LoadReport::Note::error))
       return;
     base::Error& error = found_.emplace_back(base::ErrorCode::kSyntax, std::move(message), path);
-    error.hint = std::move(hint);
+    base::SetHint(error, std::move(hint));
     error.span = world::LocateError(document_, error);
   }
 

@@ -63,4 +63,11 @@ bool VariableReadsFifthItem(std::string_view text) {
   return AnyHoleReadsFifthItem(variables::ScanText(text).pieces);
 }
 
+base::Hint HintForWeekday(bool is_cel) {
+  if (is_cel) return "use `time.now().getDayOfWeek()`";
+  return "for a time t, " +
+         base::Edit("time_diff(time_truncate(t, '168h'), time_truncate(t, '24h'))") +
+         " is 0s on a Monday, 24h0m0s on a Tuesday, and so on";
+}
+
 }  // namespace portcullis::mistakes

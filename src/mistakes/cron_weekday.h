@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "analysis/analysis.h"
+#include "base/hint.h"
 
 namespace portcullis::mistakes {
 
@@ -19,6 +20,9 @@ bool JmesPathReadsFifthItem(std::string_view expression);
 // Returns true if a `{{ }}` variable in this text of a classic policy takes the fifth or the last
 // item of a list.
 bool VariableReadsFifthItem(std::string_view text);
+
+// Returns the advice on how to get the weekday in CEL, or else in JMESPath.
+base::Hint HintForWeekday(bool is_cel);
 
 }  // namespace portcullis::mistakes
 

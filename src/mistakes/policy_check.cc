@@ -106,7 +106,7 @@ class PolicyCheck {
   // Adds warnings whose hints may propose an edit inside an expression.
   void AddForExpressions(base::ErrorList warnings) {
     for (base::Error& warning : warnings) {
-      world::FitHintToYaml(document_, doc::ParsePath(warning.path).value_or({}), warning.hint);
+      world::FitHintToYaml(document_, warning);
       out_.warnings.push_back(std::move(warning));
     }
   }

@@ -193,9 +193,7 @@ class MistakeFinder {
                           : VariableReadsFifthItem(text.text) ||
                                 (text.name() == "jmesPath" && JmesPathReadsFifthItem(text.text)))
           Add(text.path, "this seems to read the weekday of a cron schedule, which is always `*`",
-              text.is_cel() ? "use `time.now().getDayOfWeek()`"
-                            : "for a time t, `time_diff(time_truncate(t, '168h'), time_truncate(t, "
-                              "'24h'))` is 0s on a Monday, 24h0m0s on a Tuesday, and so on");
+              HintForWeekday(text.is_cel()));
       }
     }
   }
@@ -209,9 +207,9 @@ class MistakeFinder {
     return out;
   }
 
-  void Add(const doc::Path& path, std::string text, std::string hint) {
+  void Add(const doc::Path& path, std::string text, base::Hint hint) {
     base::Error error(base::ErrorCode::kInvalid, std::move(text), doc::RenderPath(path));
-    error.hint = std::move(hint);
+    base::SetHint(error, std::move(hint));
     error.span = world::LocateError(document_, error);
     found_.push_back(std::move(error));
   }
@@ -307,7 +305,7 @@ class MistakeFinder {
       if (holes.empty()) continue;
       const std::string meant =
           guide::MessageExpressionFor(constant, holes, Beside(text, "expression"));
-      Add(text, {{std::string(kBraces), "write `" + guide::Corrected(ast, id, meant) + "`",
+      Add(text, {{std::string(kBraces), "write " + base::Edit(guide::Corrected(ast, id, meant)),
                   ast.node(id).position}});
     }
   }
@@ -320,9 +318,9 @@ class MistakeFinder {
     const cel::ExprId name = guide::FindPath(ast, "namespaceObject.metadata.name");
     Add(text, {{"`namespaceObject` is always null in a match condition",
                 name != cel::kNoExpr
-                    ? "write `" + guide::Corrected(ast, name, "request.namespace") + "`"
-                    : "replace it with a namespaceSelector, or move it into each validation: `!(" +
-                          guide::OneLineOf(ast, ast.root) + ") || (VALIDATION)`",
+                    ? "write " + base::Edit(guide::Corrected(ast, name, "request.namespace"))
+                    : "replace it with a namespaceSelector, or move it into each validation: " +
+                          base::Edit("!(" + guide::OneLineOf(ast, ast.root) + ") || (VALIDATION)"),
                 ast.node(id).position}});
   }
 
@@ -350,10 +348,10 @@ class MistakeFinder {
       const std::optional<std::uint32_t> position = reads.Find(text.text);
       cel::Ast ast;
       if (!position || !guide::ParseAnyCel(text.text, ast)) continue;
-      std::string hint = "match only `operations: [" + base::Join(others) + "]`";
+      base::Hint hint = "match only `operations: [" + base::Join(others) + "]`";
       if (text.IsBelow("validations") || text.IsBelow("expressions")) {
         const NullObjectReads::Guarded guarded = reads.Guard(ast);
-        hint = (guarded.is_whole ? hint + ", or " : "") + "write `" + guarded.source + "`";
+        hint = (guarded.is_whole ? hint + ", or " : "") + "write " + base::Edit(guarded.source);
       }
       // Report only the first expression, because matching fewer operations repairs the others too.
       return Add(text, {{"the policy matches " + name + ", where `" + std::string(absent) +
@@ -470,7 +468,8 @@ class MistakeFinder {
         const cel::Expr& node = ast.node(id);
         std::string part = node.test_only ? "has(" + meant + ")" : meant;
         if (node.kind == cel::ExprKind::kCall) part = "optional.of(" + meant + ")";
-        Add(text, {{problem, "write `" + guide::Corrected(ast, id, part) + "`", node.position}});
+        const base::Hint edit = base::Edit(guide::Corrected(ast, id, part));
+        Add(text, {{problem, "write " + edit, node.position}});
       } else if (!has_cel && corrected != text.text && ReadsMetadata(text, name)) {
         Add(text.path, problem, "write `" + LineOf(text, corrected) + "`");
       } else if (IsMetadataPattern(text, name)) {

@@ -245,11 +245,11 @@ class ReplacedFalseFinder {
                                     guide::VariablesAt(document_.root, path, object_)));
   }
 
-  void Report(const doc::Path& path, const char* message, std::string advice) {
-    if (advice.empty() || !reported_.emplace(doc::RenderPath(path), advice).second) return;
+  void Report(const doc::Path& path, const char* message, base::Hint advice) {
+    if (advice.empty() || !reported_.emplace(doc::RenderPath(path), advice.text).second) return;
     base::Error& warning =
         found_.emplace_back(base::ErrorCode::kInvalid, message, doc::RenderPath(path));
-    warning.hint = std::move(advice);
+    base::SetHint(warning, std::move(advice));
     warning.span = world::LocateError(document_, warning);
   }
 

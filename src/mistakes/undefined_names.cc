@@ -86,9 +86,10 @@ class UndefinedNameFinder {
       base::Error& warning =
           out_.emplace_back(base::ErrorCode::kUnknownField,
                             "nothing defines the name \"" + name + "\", so it has no value", path);
-      warning.hint = guide::HelpForUndefinedName(
-          expression.text(), name, defined_,
-          guide::VariablesAt(document_.root, doc::ParsePath(path).value_or({}), object_));
+      base::SetHint(warning, guide::HelpForUndefinedName(
+                                 expression.text(), name, defined_,
+                                 guide::VariablesAt(document_.root,
+                                                    doc::ParsePath(path).value_or({}), object_)));
       warning.span = world::LocateError(document_, warning);
     }
   }

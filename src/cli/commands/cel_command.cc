@@ -195,7 +195,7 @@ std::shared_ptr<const cel::Program> CompileOrReport(Args& args, const Value& var
   }
   // A constant that cannot be folded belongs to compiling as far as a user is concerned.
   status = PrintFailure(args, "compileError", failure.message,
-                        other.empty() ? guide::HelpForExpression(*env, args.cel.expression)
+                        other.empty() ? guide::HelpForExpression(*env, args.cel.expression).text
                                       : "--env " + other + " supports this expression");
   return nullptr;
 }
@@ -218,7 +218,7 @@ int EvaluateOnce(Args args, const Value& variables, const std::string& title) {
     if (!title.empty() && is_text) report::PrintText(report::PrintableLine(title) + ": ", stderr);
     const std::string message(cel::ErrorMessage(result.value));
     return PrintFailure(args, "evalError", message,
-                        guide::HelpForEvaluation(message, args.cel.expression, "", ""));
+                        guide::HelpForEvaluation(message, args.cel.expression, "", "").text);
   }
   if (is_text) {
     if (!title.empty()) report::PrintText(report::PrintableLine(title) + ": ", stdout);

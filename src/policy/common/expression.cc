@@ -129,7 +129,8 @@ Expression CompileExpression(const std::shared_ptr<const cel::Env>& environment,
     if (wanted == ResultType::kBool && got == "dyn")
       out.help = "the type of a field is not known in advance: add `== true` if it is a bool";
     if (wanted == ResultType::kObject)
-      out.help = "write `Object{metadata: Object.metadata{labels: {'team': 'web'}}}`";
+      out.help =
+          "write " + base::Edit("Object{metadata: Object.metadata{labels: {'team': 'web'}}}");
   } else if (program == nullptr) {
     out.error = wording({Kind::kProgram, failure.message, wanted, {}});
     out.internal_error = true;

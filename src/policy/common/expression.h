@@ -17,6 +17,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/hint.h"
 #include "cel/check/env.h"
 #include "cel/eval/program.h"
 
@@ -55,7 +56,7 @@ struct Expression {
   std::string source;                           // as its author wrote it
   std::shared_ptr<const cel::Program> program;  // null: it cannot be used, or there is none
   std::string error;                            // why it cannot be used
-  std::string help;                             // what was probably meant, for people; often empty
+  base::Hint help;                              // what was probably meant, for people; often empty
   // The problem is of the kind kProgram, which the API server reports as an error of its own.
   bool internal_error = false;
   ResultType wanted = ResultType::kAny;

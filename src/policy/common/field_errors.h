@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "base/error.h"
+#include "base/hint.h"
 #include "doc/fields.h"
 #include "policy/common/family.h"
 #include "policy/common/verdict.h"
@@ -48,7 +49,7 @@ class FieldErrors {
   void Refused(std::string path, std::string text, std::string hint = {});
   void Add(base::Error error) { errors_.push_back(std::move(error)); }
   // Our help beside the last error. Requires !empty().
-  void HelpWithLast(std::string help) { errors_.back().hint = std::move(help); }
+  void HelpWithLast(base::Hint help) { base::SetHint(errors_.back(), std::move(help)); }
   // The last error is said of one path and stands at another: Kyverno leaves out steps. Requires
   // !empty().
   void PlaceLast(std::string path);

@@ -91,18 +91,18 @@ void NoteUseAsNumber(const doc::Value& rule, doc::PathView path, guide::AbsentKe
 
 // Returns the help for a rule that reads the name or the namespace of a Pod template, which has
 // neither. A default would let the Pod controller pass.
-std::string HelpForTemplateMetadata(std::string_view key) {
+base::Hint HelpForTemplateMetadata(std::string_view key) {
   return "on Pod controllers this reads the " + std::string(key) +
-         " of the Pod template, which has none: write `" + guide::VariableForMetadata(key) +
-         "` for it";
+         " of the Pod template, which has none: write " +
+         base::Edit(guide::VariableForMetadata(key)) + " for it";
 }
 
 // Returns a hint that quotes the variable as its author wrote it. The error quotes the form that
 // autogen made for a workload, and copying that form into a rule for Pods would break the rule.
 // `path` is moved to the field that has the variable.
-std::string HelpForWrittenVariable(guide::AbsentKey absent, const doc::Value& policy,
-                                   doc::Path& path, std::string_view rule_name,
-                                   const schema::Kind* kind) {
+base::Hint HelpForWrittenVariable(guide::AbsentKey absent, const doc::Value& policy,
+                                  doc::Path& path, std::string_view rule_name,
+                                  const schema::Kind* kind) {
   const bool is_in_rule = path.size() >= 3 && path[2].is_index();
   path = is_in_rule ? doc::Path(path.begin(), path.begin() + 3) : doc::Path{"spec"};
   const doc::Value rule = doc::ValueAt(policy, path);
@@ -161,9 +161,8 @@ std::string HintForError(const policy::ResultRow& row, const schema::Kind* kind,
   const PolicySource* source = sources.FindPolicy(*row.policy);
   const doc::Value policy = source == nullptr ? doc::Value() : source->document.root;
   const doc::Path path = doc::ParsePath(row.policy_path).value_or({});
-  const auto fitted = [source](const doc::Path& field, std::string hint) {
-    if (source != nullptr) FitHintToYaml(source->document, field, hint);
-    return hint;
+  const auto fitted = [source](const doc::Path& field, const base::Hint& hint) {
+    return source == nullptr ? hint.text : FitHintToYaml(source->document, field, hint);
   };
   const std::optional<guide::AbsentKey> absent = guide::AbsentKeyIn(row.message);
   if (absent && row.policy->type != nullptr && row.policy->type->has_rules) {
@@ -171,8 +170,8 @@ std::string HintForError(const policy::ResultRow& row, const schema::Kind* kind,
       return "add `" + std::string(absent->key) +
              "` to the ConfigMap, because a template that is read with a default is not filled in";
     doc::Path field = path;
-    std::string help = HelpForWrittenVariable(*absent, policy, field, row.rule, kind);
-    if (!help.empty()) return fitted(field, std::move(help));
+    const base::Hint help = HelpForWrittenVariable(*absent, policy, field, row.rule, kind);
+    if (!help.empty()) return fitted(field, help);
   }
   doc::Path field = path;
   const std::string_view expression = WrittenExpression(row, policy, field);

@@ -45,8 +45,9 @@ void AddHintForYamlTag(const input::Document& document, base::Error& error) {
   if (place.matched != path.size() || place.value >= text.size()) return;
   if (const std::string_view value = text.substr(place.value);
       value.starts_with('!') && !value.starts_with("!!"))
-    error.hint =
-        "put the value in quotes: YAML reads a word that starts with ! as a tag, and drops it";
+    base::SetHint(
+        error,
+        "put the value in quotes: YAML reads a word that starts with ! as a tag, and drops it");
 }
 
 std::string_view ExpressionIn(const variables::ScannedHole& hole) {
@@ -60,7 +61,7 @@ void AddHintForVariable(const input::Document& document, base::Error& error) {
   if (!text.is_string() || !document.api_version.starts_with("kyverno.io/")) return;
   for (const variables::Piece& piece : variables::ScanText(text.as_string()).pieces) {
     if (!piece.hole.empty() && error.hint.empty())
-      error.hint = guide::HelpForRefusedVariable(ExpressionIn(piece.hole.front()));
+      base::SetHint(error, guide::HelpForRefusedVariable(ExpressionIn(piece.hole.front())));
   }
 }
 
@@ -89,7 +90,7 @@ std::string HintForMissingPolicy(const input::Document& referrer, doc::Path path
 void AddHintForMissingQuotes(const input::Document& document, base::Error& error) {
   AddHintForYamlTag(document, error);
   AddHintForVariable(document, error);
-  FitHintToYaml(document, doc::ParsePath(error.path).value_or({}), error.hint);
+  FitHintToYaml(document, error);
 }
 
 }  // namespace portcullis::world

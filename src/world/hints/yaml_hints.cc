@@ -1,35 +1,15 @@
 #include "world/hints/yaml_hints.h"
 
 #include <algorithm>
-#include <cstddef>
 #include <string_view>
+#include <utility>
 #include <vector>
 
+#include "absl/strings/str_replace.h"
 #include "doc/accessors.h"
 
 namespace portcullis::world {
 namespace {
-
-// Returns true for an edit such as `operations: [CREATE]`, which is YAML already.
-bool IsYamlEntry(std::string_view edit) {
-  const std::string_view word = edit.substr(0, edit.find(' '));
-  return word == "-" || (word.ends_with(':') && word.find_first_of("({['") == word.npos);
-}
-
-// Returns the texts between backticks that belong inside an expression, as views into `hint`.
-std::vector<std::string_view> EditsInHint(std::string_view hint) {
-  std::vector<std::string_view> edits;
-  for (std::size_t open = hint.find('`'); open != hint.npos; open = hint.find('`')) {
-    const std::size_t close = hint.find('`', open + 1);
-    if (close == hint.npos) break;
-    const std::string_view edit = hint.substr(open + 1, close - open - 1);
-    // The backticks of a JMESPath literal would split a YAML entry, so its rest is ignored too.
-    if (IsYamlEntry(edit)) break;
-    edits.push_back(edit);
-    hint.remove_prefix(close + 1);
-  }
-  return edits;
-}
 
 // Returns true if YAML may misread a value without quotes that contains the edit, or starts with
 // it.
@@ -39,46 +19,45 @@ bool BreaksPlainValue(std::string_view edit) {
          (edit.starts_with('\'') && !edit.ends_with('\''));
 }
 
-std::string WithEscapedQuotes(std::string_view hint, const std::vector<std::string_view>& edits) {
-  std::string out;
-  std::size_t copied = 0;
-  for (const std::string_view edit : edits) {
-    const auto start = static_cast<std::size_t>(edit.data() - hint.data());
-    out.append(hint.substr(copied, start - copied));
-    for (const char c : edit) out.append(c == '"' ? "\\" : "").push_back(c);
-    copied = start + edit.size();
+std::string WithEscapedQuotes(const base::Hint& hint) {
+  std::vector<std::pair<std::string, std::string>> replacements;
+  for (const std::string& edit : hint.edits) {
+    const std::string shown = base::Edit(edit).text;
+    replacements.emplace_back(shown, absl::StrReplaceAll(shown, {{"\"", "\\\""}}));
   }
-  return out.append(hint.substr(copied));
+  return absl::StrReplaceAll(hint.text, replacements);
 }
 
 }  // namespace
 
-void FitHintToYaml(const input::Document& document, const doc::Path& path, std::string& hint) {
-  const std::vector<std::string_view> edits = EditsInHint(hint);
+std::string FitHintToYaml(const input::Document& document, const doc::Path& path,
+                          const base::Hint& hint) {
   const doc::Value value = doc::ValueAt(document.written, path);
   const std::string_view text = document.source.text();
-  if (edits.empty() || !value.is_string() || text.empty()) return;
+  if (hint.edits.empty() || !value.is_string() || text.empty()) return hint.text;
   const doc::PathPlace place = doc::FindPlace(document.written, document.place, path);
-  if (place.matched != path.size() || place.value >= text.size()) return;
+  if (place.matched != path.size() || place.value >= text.size()) return hint.text;
   const char style = text[place.value];
   const auto has_own_quote = [style](std::string_view edit) {
     return edit.find(style) != edit.npos;
   };
-  if (style == '|' || style == '>') return;
-  if (style != '"' && style != '\'') {
-    if (std::ranges::any_of(edits, BreaksPlainValue))
-      hint += "\n    the YAML value then needs double quotes around it";
-    return;
-  }
-  if (std::ranges::none_of(edits, has_own_quote)) return;
-  if (style == '\'') {
-    hint += "\n    the YAML value is in single quotes, so write each ' twice";
-  } else if (has_own_quote(value.as_string())) {
-    hint += "\n    the YAML value is in double quotes, so write each \" as \\\"";
-  } else {
-    hint = WithEscapedQuotes(hint, edits) +
-           "\n    the backslashes are for YAML; omit them if you put the value in single quotes";
-  }
+  const bool is_quoted = style == '"' || style == '\'';
+  const bool is_plain = !is_quoted && style != '|' && style != '>';
+  if (is_plain && std::ranges::any_of(hint.edits, BreaksPlainValue))
+    return hint.text + "\n    the YAML value then needs double quotes around it";
+  if (!is_quoted || std::ranges::none_of(hint.edits, has_own_quote)) return hint.text;
+  if (style == '\'')
+    return hint.text + "\n    the YAML value is in single quotes, so write each ' twice";
+  if (has_own_quote(value.as_string()))
+    return hint.text + "\n    the YAML value is in double quotes, so write each \" as \\\"";
+  return WithEscapedQuotes(hint) +
+         "\n    the backslashes are for YAML; omit them if you put the value in single quotes";
+}
+
+void FitHintToYaml(const input::Document& document, base::Error& error) {
+  base::Hint hint = std::move(error.hint);
+  hint.edits = std::move(error.hint_edits);
+  base::SetHint(error, FitHintToYaml(document, doc::ParsePath(error.path).value_or({}), hint));
 }
 
 }  // namespace portcullis::world

@@ -47,7 +47,7 @@ bool ScalarText(const Value& value, std::string& out) {
 class TemplateCompiler {
  public:
   // `add_error` takes what is wrong, and our help.
-  using AddError = std::function<void(std::string text, std::string help)>;
+  using AddError = std::function<void(std::string text, base::Hint help)>;
   // `has_enough`: whether to end at an error that could be passed over.
   TemplateCompiler(Template& out, bool interpolate, const Scope& scope, base::Arena& arena,
                    AddError add_error, std::function<bool()> has_enough)
@@ -292,7 +292,7 @@ std::shared_ptr<const Template> Template::Compile(std::string_view text, bool in
                                                   const std::string& path, FieldErrors& errors) {
   auto out = std::make_shared<Template>();
   const std::size_t before = errors.size();
-  const auto fail = [&](const std::string& problem, std::string help) {
+  const auto fail = [&](const std::string& problem, base::Hint help) {
     errors.Invalid(path, text, problem);
     errors.HelpWithLast(std::move(help));
     return nullptr;
