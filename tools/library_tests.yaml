@@ -151,7 +151,7 @@ src/analysis:
 src/telemetry:
   tests: [unit/pc_server_test, cli/compatibility_test, cli/kyverno_pipelines_test, cli/overload_test]
   slow: [cli/serve_test]
-  e2e: [monitoring]
+  e2e: [guarantees, monitoring]
 src/world:
   tests: [recorded/apiserver, recorded/kyverno-chainsaw, recorded/kyverno-golden, cli/advice_test, cli/apply_test, cli/classic_test, cli/context_test,
           cli/documents_test, cli/exception_scope_test, cli/kyverno_apply_test, cli/messages_test, cli/mistakes_test, cli/secrets_test, cli/silence_test,

@@ -1,7 +1,11 @@
-"""The certificate Secret and the Leases that earlier releases left mean the same to this one. tests/record/stored_state records them."""
+"""The certificate Secret and the Leases that earlier releases left mean the same to this one. tests/record/stored_state records them.
+
+A replica in a cluster also exports the metrics of the last release.
+"""
 
 import base64
 import json
+import re
 import ssl
 import time
 
@@ -12,6 +16,9 @@ from framework.objects import grant, thing, validating
 from stage import check, config_map
 
 RECORDINGS = sorted(stage.ROOT.glob("tests/data/compatibility/installation-*.json"))
+INTERFACE = stage.ROOT / "tests/data/compatibility/interface.txt"
+# Maps each metric that was deliberately removed since the last release to words from its step in docs/upgrading.md.
+BREAKS = {}
 SECRET = thing("Secret", "portcullis-certificate", "portcullis")
 LEASE, CONTROLLERS_LEASE = (
     thing("Lease", name, "portcullis", "coordination.k8s.io/v1") for name in ("portcullis", "portcullis-controllers")
@@ -86,3 +93,16 @@ def test_certificates_and_leases_of_earlier_releases(site):
         finally:
             site.reset()
             site.patch(SECRET, {"data": None})
+
+
+def test_released_metrics(site):
+    released = set(re.findall(r"^metric (\w+)$", INTERFACE.read_text(), re.M))
+    site.put(*MAY_LEAD)
+    exported = set()
+    for flags in FLAGS, ["--observe"]:  # an observer runs no controllers
+        replica = site.replica(*flags)
+        exported.update(re.findall(r"^# TYPE (\w+)", replica.get("/metrics")[1], re.M))
+        stop(replica)
+    check("a replica exports each metric", released and released - exported == BREAKS.keys(), released - exported)
+    for name, step in BREAKS.items():
+        check(f"{name} has its upgrade step", step in (stage.ROOT / "docs/upgrading.md").read_text())
