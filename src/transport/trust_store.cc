@@ -1,8 +1,6 @@
 #include "transport/trust_store.h"
 
-#include <openssl/buffer.h>
 #include <openssl/err.h>
-#include <openssl/pem.h>
 #include <openssl/ssl.h>
 #include <unistd.h>
 
@@ -56,25 +54,24 @@ std::set<fs::path> SystemCaFiles() {
 }  // namespace
 
 std::string SystemCasAsPem() {
-  const std::unique_ptr<BIO, decltype(&BIO_free)> out(BIO_new(BIO_s_mem()), BIO_free);
+  std::string out;
   std::set<std::string> seen;
   for (const fs::path& file : SystemCaFiles()) {
     const std::string text = base::ReadSmallFile(file).value_or("");
     std::string_view rest = text;
     while (const auto block = functions::DecodePem(rest, &rest)) {
-      const std::string& der = block->bytes;
-      if (block->type != "CERTIFICATE" || !seen.insert(der).second ||
-          !functions::ParseCertificate(der).ok()) {
+      // Like Go, skip what is not a valid certificate. libcurl would refuse the whole text.
+      if (block->type != "CERTIFICATE" || !seen.insert(block->bytes).second ||
+          !functions::ParseCertificate(block->bytes).ok()) {
         continue;
       }
-      PEM_write_bio(out.get(), "CERTIFICATE", "",
-                    reinterpret_cast<const unsigned char*>(der.data()),
-                    static_cast<long>(der.size()));
+      const std::size_t end = text.size() - rest.size();
+      const std::size_t begin = text.rfind("-----BEGIN ", end - 1);
+      out.append(text, begin, end - begin);
+      if (!out.ends_with('\n')) out += '\n';
     }
   }
-  BUF_MEM* pem = nullptr;
-  BIO_get_mem_ptr(out.get(), &pem);
-  return pem == nullptr || pem->length == 0 ? "" : std::string(pem->data, pem->length);
+  return out;
 }
 
 base::Result<std::shared_ptr<TrustStore>> TrustStore::Create(

@@ -1,8 +1,6 @@
 #include "transport/trust_store.h"
 
 #include <gtest/gtest.h>
-#include <openssl/ec.h>
-#include <openssl/pem.h>
 #include <openssl/ssl.h>
 
 #include <cstdio>
@@ -13,34 +11,30 @@
 #include <optional>
 #include <string>
 
+#include "functions/der.h"
+#include "functions/self_signed.h"
+
 namespace portcullis::transport {
 namespace {
 
 namespace fs = std::filesystem;
 
 std::shared_ptr<X509> ReadCertificate(const std::string& pem) {
-  const std::shared_ptr<BIO> in(BIO_new_mem_buf(pem.c_str(), -1), BIO_free);
-  return {PEM_read_bio_X509(in.get(), nullptr, nullptr, nullptr), X509_free};
+  const std::string der = functions::DecodePem(pem).value().bytes;
+  const auto* bytes = reinterpret_cast<const unsigned char*>(der.data());
+  return {d2i_X509(nullptr, &bytes, static_cast<long>(der.size())), X509_free};
 }
 
-// Returns a self-signed certificate as PEM text. OpenSSL finds a CA by its name, so each needs its
-// own.
-std::string MakeCa(const std::string& name) {
-  const std::shared_ptr<EVP_PKEY> key(EVP_EC_gen("P-256"), EVP_PKEY_free);
-  const std::shared_ptr<X509> made(X509_new(), X509_free);
-  X509_NAME* subject = X509_get_subject_name(made.get());
-  X509_NAME_add_entry_by_txt(subject, "CN", MBSTRING_ASC,
-                             reinterpret_cast<const unsigned char*>(name.c_str()), -1, -1, 0);
-  X509_set_issuer_name(made.get(), subject);
-  X509_gmtime_adj(X509_getm_notBefore(made.get()), -3600);
-  X509_gmtime_adj(X509_getm_notAfter(made.get()), 3600);
-  X509_set_pubkey(made.get(), key.get());
-  X509_sign(made.get(), key.get(), EVP_sha256());
-  const std::shared_ptr<BIO> out(BIO_new(BIO_s_mem()), BIO_free);
-  PEM_write_bio_X509(out.get(), made.get());
-  std::string pem(BIO_ctrl_pending(out.get()), '\0');
-  BIO_read(out.get(), pem.data(), static_cast<int>(pem.size()));
-  return pem;
+// OpenSSL finds a certificate by its subject, so those that a test trusts need different ones.
+enum class Subject : std::uint8_t { kSelfSigned, kAuthority, kServer };
+
+std::string MakeCertificate(Subject subject) {
+  const std::string names[] = {"localhost"};
+  constexpr std::chrono::hours kLife(1);
+  if (subject == Subject::kSelfSigned)
+    return functions::MakeSelfSigned(names, kLife).value().certificate;
+  const functions::VouchedPair made = functions::MakeVouchedFor(names, kLife).value();
+  return subject == Subject::kAuthority ? made.authority : made.pair.certificate;
 }
 
 class SystemCasTest : public testing::Test {
@@ -69,8 +63,8 @@ class SystemCasTest : public testing::Test {
   }
 
   // Writes a new CA to the path below `root_`, and returns its PEM text.
-  std::string WriteCa(const fs::path& path) const {
-    std::string pem = MakeCa(path.stem());
+  std::string WriteCa(const fs::path& path, Subject subject = Subject::kSelfSigned) const {
+    std::string pem = MakeCertificate(subject);
     fs::create_directories((root_ / path).parent_path());
     std::ofstream(root_ / path) << pem;
     return pem;
@@ -94,7 +88,8 @@ class SystemCasTest : public testing::Test {
 };
 
 TEST_F(SystemCasTest, TheFileAndEveryDirectoryCount) {
-  const std::string trusted[] = {WriteCa("bundle.pem"), WriteCa("a/one.crt"), WriteCa("b/two")};
+  const std::string trusted[] = {WriteCa("bundle.pem"), WriteCa("a/one.crt", Subject::kAuthority),
+                                 WriteCa("b/two", Subject::kServer)};
   const std::string nested = WriteCa("a/below/three.pem");
   std::ofstream(root_ / "a/broken.pem")
       << "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
@@ -106,7 +101,7 @@ TEST_F(SystemCasTest, TheFileAndEveryDirectoryCount) {
 }
 
 TEST_F(SystemCasTest, AHashedDirectoryKeepsItsOtherFiles) {
-  const std::string linked = WriteCa("linked.pem");
+  const std::string linked = WriteCa("linked.pem", Subject::kAuthority);
   const std::string plain = WriteCa("hashed/plain.pem");
   char name[16];
   std::snprintf(name, sizeof name, "%08lx.0",
