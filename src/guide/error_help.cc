@@ -349,7 +349,7 @@ class CheckHelp {
         return sides + ": write " + std::string(node.value.as_string()) + " without quotes";
       }
       if (IsOrdering(call.name)) return sides + ": convert the string with `int(x)`";
-      return sides + ": convert with `string(x)", "int(x)`";
+      return sides + ": convert with `string(x)` or `int(x)`";
     }
     for (const Type* type : {&a, &b}) {
       const std::string text = TypeText(*type);
