@@ -778,6 +778,15 @@ class WrittenText(Scenario):
             self.assertIn(note or "", output)
             self.assertEqual("YAML value" in output, bool(note), output)
 
+    def test_an_edit_gets_its_note_after_a_yaml_entry(self):
+        build = cel("CREATE", "DELETE")
+        self.write_policy(build, "'object.metadata.name != \"a\"'")
+        output = self.output("check p.yaml")
+        self.assertIn("write each ' twice", output)
+        edit = re.search("`operations: .*`, or write `(.*)`", output)[1]
+        self.write_policy(build, "'" + edit.replace("'", "''") + "'")
+        self.cli("check p.yaml --strict", 0)
+
     def test_a_value_that_ends_at_an_inner_quote(self):
         for scalar, escaped in ('"{{ ' + LABELS + '"a" }}"', '\\"'), ("'{{ " + LABELS + "a || 'b' }}'", "''"):
             self.write_policy(denies("Equals", "x"), scalar)
