@@ -13,7 +13,6 @@
 #include "base/strings.h"
 #include "doc/edit.h"
 #include "doc/path.h"
-#include "project/system/paths.h"
 
 namespace portcullis::baseline {
 namespace {

@@ -14,7 +14,6 @@
 #include "go/text.h"
 #include "json/json.h"
 #include "project/graph/changes.h"
-#include "project/system/paths.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::baseline {

@@ -17,7 +17,6 @@
 #include "doc/accessors.h"
 #include "doc/edit.h"
 #include "project/findings/rule_terms.h"
-#include "project/system/paths.h"
 
 namespace portcullis::baseline {
 namespace {

@@ -8,7 +8,6 @@
 #include "baseline/comparison.h"
 #include "baseline/digests.h"
 #include "project/findings/violations.h"
-#include "project/system/paths.h"
 
 namespace portcullis::baseline {
 namespace {
