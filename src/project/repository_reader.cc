@@ -9,6 +9,7 @@
 
 #include "base/join.h"
 #include "base/output_file.h"
+#include "base/strings.h"
 #include "go/text.h"
 #include "project/coverage/chart_coverage.h"
 #include "project/coverage/flux_paths.h"
@@ -47,7 +48,7 @@ bool MayRedirectChildren(const input::Document& release, std::span<const Outside
 std::vector<std::string> EmptySubmodulesOf(const std::string& repository) {
   std::vector<std::string> empty;
   const std::string text = FileText(repository + "/.gitmodules");
-  for (const std::string_view line : Split(text, '\n')) {
+  for (const std::string_view line : base::SplitNonEmpty(text, '\n')) {
     const std::size_t equals = line.find('=');
     if (equals == std::string_view::npos || go::TrimSpace(line.substr(0, equals)) != "path")
       continue;
@@ -430,7 +431,7 @@ std::string RepositoryReader::RepairerOf(const input::Document& document,
   // `${variable}` is looked for. It is enough that the release that sets the variable is reported
   // as unchecked.
   const doc::Value* value = doc::Lookup(document.root, field.path);
-  const bool fails = options_.validates || (options_.fails_invalid && !options_.reads_as_version_2);
+  const bool fails = options_.validates || options_.fails_invalid;
   if (!fails && value != nullptr && value->is_string() &&
       value->as_string().find("${") != std::string_view::npos)
     return {};
