@@ -364,6 +364,8 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
   }
   bool is_final = true;
   GoodVersions good;
+  auto in_force = std::make_shared<std::vector<std::shared_ptr<const engine::SetDocument>>>();
+  loaded.documents = in_force;
 
   loaded.unreported.clear();
   for (const world::PolicySource& source : builder.policies().all()) {
@@ -384,6 +386,7 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
 
     if (!attempt.replaced.contains(key)) {
       good[std::move(key)] = {source.compiled, std::string(document.file)};
+      if (document.role != input::DocumentRole::kException) in_force->push_back(source.compiled);
     }
   }
   const input::Diagnostics& said = builder.diagnostics();

@@ -65,6 +65,8 @@ std::string_view InsteadText(const BrokenPolicy& broken);
 struct ServedPolicies {
   std::shared_ptr<const engine::Snapshot> snapshot;
   const world::DocumentKyvernoContext* files = nullptr;  // the lookups of the snapshot
+  // The policies and bindings that are in force as written, without exceptions and stand-ins.
+  std::shared_ptr<const std::vector<std::shared_ptr<const engine::SetDocument>>> documents;
   std::shared_ptr<const Routing> routing;
   std::shared_ptr<const background::Catalog> catalog;
   std::shared_ptr<const Settings> settings;

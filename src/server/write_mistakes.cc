@@ -14,10 +14,8 @@
 #include "base/count_text.h"
 #include "base/shorten.h"
 #include "base/thread_time.h"
-#include "controllers/loaded_state.h"
 #include "doc/accessors.h"
 #include "guide/error_help.h"
-#include "json/json.h"
 #include "mistakes/certain_failures.h"
 #include "mistakes/policy_check.h"
 #include "model/exception.h"
@@ -47,18 +45,14 @@ input::Document DocumentOfObject(const doc::Value& object) {
   return document;
 }
 
-// Returns the written document and the stored policies, except for those of other namespaces, which
+// Returns the written document and the loaded policies, except for those of other namespaces, which
 // the writer may not be allowed to read.
-world::PolicySources PoliciesBeside(const input::Document& written, const Generation& generation,
-                                    base::Arena& arena) {
+world::PolicySources PoliciesBeside(const input::Document& written, const Generation& generation) {
   world::PolicySources out;
   out.Add(written, {}).loaded = true;
-  if (generation.for_controllers == nullptr) return out;
   const std::string key = world::KeyOfPolicy(written);
-  for (const auto& [path, stored] : generation.for_controllers->policies) {
-    if (path.find("/policyexceptions/") != path.npos || !stored.error.empty()) continue;
-    const input::Document other =
-        DocumentOfObject(json::Parse(stored.object->text, arena).value_or(doc::Value::EmptyMap()));
+  for (const auto& stored : *generation.documents) {
+    const input::Document other = DocumentOfObject(stored->value);
     const std::string_view ns = other.namespace_name();
     if ((ns.empty() || ns == written.namespace_name()) && world::KeyOfPolicy(other) != key)
       out.Add(other, {}).loaded = true;
@@ -110,7 +104,6 @@ mistakes::CheckFindings MistakesOf(const doc::Value& policy, const Generation& g
   const webhooks::WebhookTarget* target = generation.routing->target();
   const webhooks::Installation installation{types, target != nullptr ? *target : no_target,
                                             generation.settings->filter(), target != nullptr};
-  base::Arena arena;
   std::optional<world::PolicySources> policies;
   const std::uint64_t start = base::ThreadCpuTime();
   mistakes::CheckFindings found{.warnings = {}, .notes = {}, .is_complete = false};
@@ -120,7 +113,7 @@ mistakes::CheckFindings MistakesOf(const doc::Value& policy, const Generation& g
         {.types = types,
          .installation = &installation,
          .policies = [&]() -> const world::PolicySources& {
-           return policies.emplace(PoliciesBeside(source.document, generation, arena));
+           return policies.emplace(PoliciesBeside(source.document, generation));
          },
          .now_ns = generation.snapshot->providers.clock->NowNanoseconds(),
          .may_continue =
