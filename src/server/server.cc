@@ -142,12 +142,13 @@ class Server {
   struct Watch {
     uv_fs_event_t handle;
     Server* server = nullptr;
+    bool has_policies = false;  // If this is false, the directory has only certificates.
   };
 
   void Accept();
   void PauseAccepting();
   void ResumeAccepting();
-  void OnChange();
+  void OnChange(bool of_policies);
   void OnQuiet();
   void OnCheck();
   void LoadIdentity();
@@ -182,6 +183,7 @@ class Server {
   std::optional<net::Timer> resume_, quiet_, check_, goodbye_, stop_accepting_, drain_;
   std::map<std::string, std::unique_ptr<Watch>> watches_;  // by folder and its number
   std::uint64_t first_change_ = 0;  // of those that were not looked at; 0: there are none
+  bool needs_reload_ = false;       // One of those changes may have affected the policies.
   std::uint64_t drain_end_ = 0;
   std::size_t next_loop_ = 0;
   bool stopping_ = false;
@@ -283,7 +285,8 @@ base::Result<void> Server::Run() {
     state_.cluster->secret_parameters = options_.secret_parameters;
 
     cluster_ = std::make_unique<ClusterLink>(
-        &loop_, std::move(*api_server), options_, state_, [this] { OnChange(); }, on_fetched);
+        &loop_, std::move(*api_server), options_, state_,
+        [this] { OnChange(/*of_policies=*/true); }, on_fetched);
     if (background_server)
       background_ = std::make_unique<BackgroundLink>(&loop_, std::move(*background_server),
                                                      options_, state_, on_fetched);
@@ -395,6 +398,7 @@ void Server::WatchFolders() {
     const std::lock_guard lock(mutex_);
     wanted.insert(folders_.begin(), folders_.end());
   }
+  const std::set<std::string> of_policies = wanted;
   for (const std::string& file :
        {options_.certificate_file, options_.key_file, options_.client_authority_file}) {
     if (file.empty()) continue;
@@ -421,30 +425,32 @@ void Server::WatchFolders() {
   }
   bool is_new = false;
   for (const std::string& key : keys) {
-    if (watches_.contains(key)) continue;
     const std::string folder = key.substr(0, key.rfind('\n'));
-    auto watch = std::make_unique<Watch>();
-    watch->server = this;
+    std::unique_ptr<Watch>& watch = watches_[key];
+    if (watch == nullptr) watch = std::make_unique<Watch>();
+    watch->has_policies = of_policies.contains(folder);
+    if (std::exchange(watch->server, this) != nullptr) continue;
     uv_fs_event_init(&loop_, &watch->handle);
     watch->handle.data = watch.get();
     const int result = uv_fs_event_start(
         &watch->handle,
         [](uv_fs_event_t* handle, const char*, int, int) {
-          static_cast<Watch*>(handle->data)->server->OnChange();
+          const Watch& changed = *static_cast<Watch*>(handle->data);
+          changed.server->OnChange(changed.has_policies);
         },
         folder.c_str(), 0);
     if (result != 0) {
       log_.Write(telemetry::Level::kWarning, "cannot watch a directory; polling it instead",
                  {{"folder", folder}, {"problem", uv_strerror(result)}});
     }
-    watches_.emplace(key, std::move(watch));
     is_new = true;
   }
   // What happened before somebody watched.
   if (is_new) loader_->Check();
 }
 
-void Server::OnChange() {
+void Server::OnChange(bool of_policies) {
+  needs_reload_ = needs_reload_ || of_policies;
   const std::uint64_t now = uv_now(&loop_);
   if (first_change_ == 0) first_change_ = now;
   const std::uint64_t end = first_change_ + kMaxUnquiet;
@@ -453,7 +459,7 @@ void Server::OnChange() {
 
 void Server::OnQuiet() {
   first_change_ = 0;
-  loader_->Reload();
+  if (std::exchange(needs_reload_, false)) loader_->Reload();
   LoadIdentity();
   LoadClientAuthority();
 }
