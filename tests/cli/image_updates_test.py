@@ -7,6 +7,7 @@ import json
 import pytest
 from registries import Key, Webhook, cel_images, classic_images, review_of, running_registry
 from scenario import Scenario, deployment, obj, pod
+from standalone import wait_for
 
 GROUPS = {
     "Pod": "",
@@ -114,6 +115,20 @@ class Family:
                 SIGNED if kind in ("Pod", "Job") else PINNED,
                 kind,
             )
+
+    def test_pinning_is_logged_without_the_image(self):
+        def changes():
+            return [line for line in self.server.log().splitlines() if "a policy changed an object" in line]
+
+        kept = workload("Pod", PINNED)
+        self.assertEqual((self.admit(changed(kept, finalizers=[]), kept), self.patched), (PINNED, []))
+        self.assertEqual(self.admit(changed(workload("Pod", SIGNED), name="tagged")), PINNED)
+        self.assertTrue(wait_for(lambda: "tagged" in str(changes())))
+        (line,) = changes()
+        for text in self.policy()["kind"], "signed", "Pod", "ann":
+            self.assertIn(text, line)
+        self.assertNotIn(registry.address, line)
+        self.assertNotIn("sha256", line)
 
     def test_applying_a_manifest_again_keeps_its_digest(self):
         for kind in GROUPS:
