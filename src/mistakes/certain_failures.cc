@@ -6,21 +6,27 @@
 #include <functional>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "base/arena.h"
 #include "doc/accessors.h"
 #include "guide/cel_trees.h"
+#include "json/json.h"
 #include "match/match_resources.h"
 #include "mistakes/matched_objects.h"
+#include "model/policy.h"
 #include "patch/merge_parts.h"
 #include "policy/common/field_errors.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/cel/load.h"
+#include "policy/kyverno/classic/match.h"
 #include "schema/cluster_schemas.h"
+#include "variables/template.h"
 
 namespace portcullis::mistakes {
 namespace {
@@ -106,7 +112,11 @@ std::string WhyNeverMerged(const cel::Ast& ast, cel::ExprId id, const TypedField
   return {};
 }
 
-// Finds the expressions of a validating policy that always read a field that does not exist.
+std::string ReadsMissingField(const TypedField& field) {
+  return "it reads `" + field.path + "`, which does not exist";
+}
+
+// Finds the CEL expressions of a policy that always read a field that does not exist.
 class FailingReads {
  public:
   struct Known {
@@ -114,13 +124,27 @@ class FailingReads {
     std::string failure = {};  // why the expression always fails, or "" if it may succeed
   };
 
-  FailingReads(const schema::Schema& object, bool only_creates)
-      : object_{TypeRef::Of(&object)}, only_creates_(only_creates) {}
+  // `owner` is the part of the policy that has the `variables`. A CRD need not declare all that its
+  // objects have, so only a built-in kind can lack a field.
+  FailingReads(const doc::Value& owner, const schema::Schema& object, bool only_creates)
+      : object_{TypeRef::Of(object.origin == schema::Origin::kBuiltin ? &object : nullptr)},
+        only_creates_(only_creates) {
+    for (const doc::Value& variable : doc::Items(owner, "variables")) {
+      Known known = Of(variable.StringAt("expression"));
+      variables_[std::string(variable.StringAt("name"))] = std::move(known);
+    }
+  }
 
-  // Declares a variable of the policy. Call it for the variables in their order.
-  void Declare(std::string_view name, std::string_view source) {
-    Known known = Of(source);
-    variables_[std::string(name)] = std::move(known);
+  // Returns a failure for each item of the list at `path` whose `expression` always fails.
+  base::ErrorList OfItems(std::span<const doc::Value> items, const std::string& path) const {
+    base::ErrorList out;
+    for (std::size_t i = 0; i < items.size(); ++i) {
+      if (std::string why = Of(items[i].StringAt("expression")).failure; !why.empty()) {
+        out.emplace_back(base::ErrorCode::kRefused, std::move(why),
+                         policy::Index(path, i) + ".expression");
+      }
+    }
+    return out;
   }
 
   Known Of(std::string_view source) const {
@@ -138,6 +162,13 @@ class FailingReads {
     if (node.kind == cel::ExprKind::kCall) return {.failure = FailureOfCall(ast, node)};
     if (node.kind == cel::ExprKind::kComprehension)
       return {.failure = Of(ast, ast.comprehension(node).range).failure};
+    if (node.kind != cel::ExprKind::kList && node.kind != cel::ExprKind::kMap &&
+        node.kind != cel::ExprKind::kStruct)
+      return {};
+    for (const cel::Child& part : ast.children(node)) {
+      if (std::string failure = Of(ast, part.expr).failure; !failure.empty())
+        return {.failure = std::move(failure)};
+    }
     return {};
   }
 
@@ -153,7 +184,7 @@ class FailingReads {
       return {.failure = "it reads `oldObject`, which is null on CREATE"};
     TypedField field = owner.field.Member(node.name);
     if (field.exists()) return {std::move(field)};
-    return {.failure = "it reads `" + field.path + "`, which does not exist"};
+    return {.failure = ReadsMissingField(field)};
   }
 
   std::string FailureOfCall(const cel::Ast& ast, const cel::Expr& node) const {
@@ -183,7 +214,40 @@ class FailingReads {
   std::map<std::string, Known, std::less<>> variables_;
 };
 
-base::ErrorList FailuresOfMutations(const doc::Value& spec, const schema::Schema& object) {
+// Returns the failures that `find` gives for the schemas of all served versions of the kinds.
+// Returns nothing if one of those is unknown, or has no failure.
+base::ErrorList FailuresOfAllKinds(std::span<const schema::Kind* const> kinds,
+                                   const schema::TypeTable& types,
+                                   absl::FunctionRef<base::ErrorList(const schema::Schema&)> find) {
+  std::set<const schema::Kind*> versions;
+  for (const schema::Kind* kind : kinds) {
+    if (kind == nullptr) return {};
+    if (!versions.insert(kind).second) continue;
+    for (const schema::Kind* other : match::EquivalentKinds(types, kind->group, kind->plural))
+      versions.insert(other);
+  }
+  std::map<std::pair<std::string, std::string>, base::Error> found;
+  for (const schema::Kind* kind : versions) {
+    const schema::ClusterSchema of_cluster =
+        schema::FindClusterSchema(kind->schema, {kind->group, kind->version}, kind->kind);
+    const schema::Schema* object = of_cluster.root ? of_cluster.root.get() : kind->schema;
+    // The server's copy of an OpenAPI document may be out of date.
+    if (object == nullptr || of_cluster.is_published || !of_cluster.problem.empty() ||
+        (object->origin == schema::Origin::kBuiltin && schema::IsTargetNewer()))
+      return {};
+    const base::ErrorList failures = find(*object);
+    if (failures.empty()) return {};
+    for (const base::Error& failure : failures)
+      found.try_emplace({failure.path, failure.message}, failure);
+  }
+  base::ErrorList out;
+  for (auto& [key, failure] : found) out.push_back(std::move(failure));
+  return out;
+}
+
+// `reads` is null if a match condition may test for the fields that the mutations read.
+base::ErrorList FailuresOfMutations(const doc::Value& spec, const schema::Schema& object,
+                                    const FailingReads* reads) {
   const TypedField root{TypeRef::Of(&object),
                         {},
                         !doc::BoolAt(spec, {"evaluation", "useServerSideApply"}),
@@ -191,34 +255,19 @@ base::ErrorList FailuresOfMutations(const doc::Value& spec, const schema::Schema
   base::ErrorList out;
   const auto mutations = doc::Items(spec, "mutations");
   for (std::size_t i = 0; i < mutations.size(); ++i) {
-    cel::Ast ast;
-    if (mutations[i].StringAt("patchType") != "ApplyConfiguration" ||
-        !guide::ParseAnyCel(doc::MapAt(mutations[i], "applyConfiguration").StringAt("expression"),
-                            ast))
-      continue;
-    if (std::string why = WhyNeverMerged(ast, ast.root, root, false); !why.empty()) {
+    const bool is_merged = mutations[i].StringAt("patchType") == "ApplyConfiguration";
+    const std::string body = is_merged ? "applyConfiguration" : "jsonPatch";
+    const std::string_view source = doc::MapAt(mutations[i], body).StringAt("expression");
+    std::string why;
+    if (cel::Ast ast; is_merged && guide::ParseAnyCel(source, ast))
+      why = WhyNeverMerged(ast, ast.root, root, false);
+    if (why.empty() && reads != nullptr) why = reads->Of(source).failure;
+    if (!why.empty()) {
       out.emplace_back(base::ErrorCode::kRefused, std::move(why),
-                       policy::Index("spec.mutations", i) + ".applyConfiguration.expression");
+                       policy::Index("spec.mutations", i) + "." + body + ".expression");
     }
-  }
-  return out;
-}
-
-base::ErrorList FailuresOfValidations(const doc::Value& spec, const schema::Schema& object,
-                                      bool only_creates) {
-  // A match condition may test for the field, and a CRD need not declare all that its objects have.
-  if (!doc::Items(spec, "matchConditions").empty() || object.origin != schema::Origin::kBuiltin)
-    return {};
-  FailingReads reads(object, only_creates);
-  for (const doc::Value& variable : doc::Items(spec, "variables"))
-    reads.Declare(variable.StringAt("name"), variable.StringAt("expression"));
-  base::ErrorList out;
-  const auto validations = doc::Items(spec, "validations");
-  for (std::size_t i = 0; i < validations.size(); ++i) {
-    if (std::string why = reads.Of(validations[i].StringAt("expression")).failure; !why.empty()) {
-      out.emplace_back(base::ErrorCode::kRefused, std::move(why),
-                       policy::Index("spec.validations", i) + ".expression");
-    }
+    // A JSON Patch can add any field, which the next mutation may then read.
+    if (!is_merged) reads = nullptr;
   }
   return out;
 }
@@ -229,21 +278,153 @@ bool DeniesOnError(const doc::Value& spec, policy::Verb verb) {
     return false;
   const auto actions = doc::StringViewsAt(spec, "validationActions");
   return verb == policy::Verb::kMutate ||
-         (verb == policy::Verb::kValidate &&
+         ((verb == policy::Verb::kValidate || verb == policy::Verb::kVerifyImages) &&
           (actions.empty() || std::ranges::count(actions, "Deny") != 0));
 }
 
-// Returns every served version of the matched kinds, or nothing if one of them is unknown.
-std::set<const schema::Kind*> AllMatchedVersions(const doc::Value& spec,
-                                                 const schema::TypeTable& types) {
-  std::set<const schema::Kind*> out;
-  for (const schema::Kind* kind : KindsOfConstraints(spec, types)) {
-    if (kind == nullptr) return {};
-    if (!out.insert(kind).second) continue;
-    for (const schema::Kind* other : match::EquivalentKinds(types, kind->group, kind->plural))
-      out.insert(other);
+base::ErrorList FailuresOfCelPolicy(const doc::Value& spec, policy::Verb verb,
+                                    const schema::TypeTable& types) {
+  if (!DeniesOnError(spec, verb)) return {};
+  std::uint8_t operations = 0;
+  for (const match::Rule& rule :
+       match::MatchResources::FromValue(doc::MapAt(spec, "matchConstraints")).rules)
+    operations |= rule.operations;
+  // A deletion is never mutated, and its images are not verified.
+  if (verb != policy::Verb::kValidate && operations == BitOf(match::Operation::kDelete)) return {};
+  const auto conditions = doc::Items(spec, "matchConditions");
+  return FailuresOfAllKinds(
+      KindsOfConstraints(spec, types), types, [&](const schema::Schema& object) {
+        const FailingReads reads(spec, object, operations == BitOf(match::Operation::kCreate));
+        // A condition that can be false may test for the missing field, and then hides the error.
+        base::ErrorList out = reads.OfItems(conditions, "spec.matchConditions");
+        if (!out.empty() && out.size() == conditions.size()) return out;
+        if (verb == policy::Verb::kMutate)
+          return FailuresOfMutations(spec, object, conditions.empty() ? &reads : nullptr);
+        if (!conditions.empty()) return base::ErrorList();
+        return reads.OfItems(doc::Items(spec, "validations"), "spec.validations");
+      });
+}
+
+// Returns the `key` and the `value` of the first of a classic rule's conditions, which alone is
+// evaluated for every request. The conditions are a list, or a map with `any` and `all`.
+std::vector<model::Field> SidesOfFirstCondition(doc::Value conditions, std::string path) {
+  if (conditions.is_map()) {
+    const char* block = doc::Items(conditions, "any").empty() ? "all" : "any";
+    conditions = doc::FieldAt(conditions, block);
+    path = policy::Child(path, block);
   }
-  return out;
+  const auto is_condition = [](const doc::Value& item) {
+    return item.Find("any") == nullptr && item.Find("all") == nullptr;
+  };
+  if (!conditions.is_list() || conditions.size() == 0 ||
+      !std::ranges::all_of(conditions.as_list(), is_condition))
+    return {};
+  const doc::Value& first = conditions.as_list().front();
+  path = policy::Index(path, 0);
+  return {{doc::FieldAt(first, "key"), policy::Child(path, "key")},
+          {doc::FieldAt(first, "value"), policy::Child(path, "value")}};
+}
+
+// Returns the parts of a classic rule whose variables are substituted for every matched request.
+std::vector<model::Field> AlwaysSubstituted(const model::Rule& rule) {
+  using Form = model::Check::Form;
+  if (rule.preconditions)
+    return SidesOfFirstCondition(rule.preconditions.value, rule.preconditions.path);
+  if (rule.mutate.form == model::Change::Form::kMerge) return {rule.mutate.merge};
+  const model::Check& check = rule.validate;
+  if (check.is_pattern()) return {check.form == Form::kPattern ? check.pattern : check.any_pattern};
+  if (check.form != Form::kDeny) return {};
+  return SidesOfFirstCondition(doc::FieldAt(check.deny.value, "conditions"),
+                               policy::Child(check.deny.path, "conditions"));
+}
+
+// Returns why a variable such as `{{ request.object.spec.hostPid }}` always fails, or "" if it may
+// have a value. An expression with a default, a filter or a function is no proof.
+std::string WhyNeverSubstituted(const variables::Hole& hole, const schema::Schema& object) {
+  if (hole.expression == nullptr || !hole.expression->SelectsOnlyFields() ||
+      hole.expression->root_paths().size() != 1)
+    return {};
+  const jmespath::KeyPath& keys = hole.expression->root_paths().front();
+  if (keys.size() < 2 || keys[0] != "request" || keys[1] != "object") return {};
+  TypedField field{TypeRef::Of(&object)};
+  for (const std::string_view key : std::span(keys).subspan(2)) {
+    field = field.Member(key);
+    if (!field.exists()) return ReadsMissingField(field);
+  }
+  return {};
+}
+
+// `path` is the field path of the rule.
+base::ErrorList FailuresOfClassicRule(const model::Rule& rule, const std::string& path,
+                                      const schema::TypeTable& types) {
+  namespace classic = policy::kyverno::classic;
+  const auto match = classic::Block::Compile(doc::MapAt(rule.written, "match"));
+  bool only_creates = true;
+  for (const classic::Filter& filter : match.filters()) {
+    const auto& operations = filter.operations;
+    // A rule may tolerate the update of an object that failed before, and mutates no deletion.
+    if (!operations.empty() && std::ranges::count(operations, match::Operation::kCreate) == 0)
+      return {};
+    only_creates = only_creates && operations.size() == 1;
+  }
+  return FailuresOfAllKinds(
+      KindsOfRule(rule.written, types), types, [&](const schema::Schema& object) {
+        base::ErrorList out;
+        if (object.origin != schema::Origin::kBuiltin) return out;
+        const model::Field& cel = rule.validate.cel;
+        if (rule.validate.form == model::Check::Form::kCel && !rule.preconditions &&
+            doc::Items(rule.written, "celPreconditions").empty() &&
+            doc::Member(cel.value, "paramKind") == nullptr) {
+          return FailingReads(cel.value, object, only_creates)
+              .OfItems(doc::Items(cel.value, "expressions"),
+                       policy::Child(path, cel.path) + ".expressions");
+        }
+        for (const model::Field& part : AlwaysSubstituted(rule)) {
+          base::Arena arena;
+          const auto whole = variables::Template::Compile(part.value, {}, arena);
+          for (const variables::Hole& hole : whole.holes()) {
+            if (std::string why = WhyNeverSubstituted(hole, object); !why.empty()) {
+              out.emplace_back(base::ErrorCode::kRefused, std::move(why),
+                               policy::Child(path, part.path));
+            }
+          }
+        }
+        return out;
+      });
+}
+
+// A classic policy fails on every object only if each of its rules selects the same requests as a
+// rule that always fails. Otherwise it works for some objects.
+base::ErrorList FailuresOfClassicPolicy(const doc::Value& spec, const schema::TypeTable& types) {
+  const model::Policy decoded = model::DecodePolicy(spec);
+  const model::Settings& settings = decoded.settings;
+  if (settings.ignores_errors || !doc::BoolAt(spec, "admission", true) ||
+      (spec.StringAt("applyRules") == "One" && decoded.rules.size() > 1) ||
+      !doc::Items(doc::MapAt(spec, "webhookConfiguration"), "matchConditions").empty())
+    return {};
+  base::ErrorList out;
+  std::map<std::string, bool> is_denied;  // by the `match` and `exclude` of a rule
+  bool follows_mutation = false;
+  for (std::size_t i = 0; i < decoded.rules.size(); ++i) {
+    const model::Rule& rule = decoded.rules[i];
+    // An earlier patch can add any field, which the next mutation may then read.
+    const bool denies =
+        rule.type == model::RuleType::kMutate
+            ? !std::exchange(follows_mutation, true)
+            : rule.type == model::RuleType::kValidate &&
+                  settings.DeclaredAction(rule.actions) == model::Action::kEnforce &&
+                  rule.actions.overrides.items().empty() &&
+                  settings.actions.overrides.items().empty();
+    const base::ErrorList failures =
+        denies ? FailuresOfClassicRule(rule, policy::Index("spec.rules", i), types)
+               : base::ErrorList();
+    is_denied[json::ToString(doc::FieldAt(rule.written, "match")) +
+              json::ToString(doc::FieldAt(rule.written, "exclude"))] |= !failures.empty();
+    out.insert(out.end(), failures.begin(), failures.end());
+  }
+  const bool denies_all =
+      std::ranges::all_of(is_denied, [](const auto& selection) { return selection.second; });
+  return denies_all ? out : base::ErrorList();
 }
 
 }  // namespace
@@ -251,36 +432,9 @@ std::set<const schema::Kind*> AllMatchedVersions(const doc::Value& spec,
 base::ErrorList FindCertainFailures(const doc::Value& policy, const schema::TypeTable& types) {
   const policy::PolicyKind* type = policy::FindPolicyKind(policy.StringAt("kind"));
   const doc::Value spec = doc::MapAt(policy, "spec");
-  if (type == nullptr || type->family != policy::Family::kKyvernoCel ||
-      !DeniesOnError(spec, type->verb))
-    return {};
-  std::uint8_t operations = 0;
-  for (const match::Rule& rule :
-       match::MatchResources::FromValue(doc::MapAt(spec, "matchConstraints")).rules)
-    operations |= rule.operations;
-  const bool mutates = type->verb == policy::Verb::kMutate;
-  // A deletion is never mutated.
-  if (mutates && operations == BitOf(match::Operation::kDelete)) return {};
-  std::map<std::pair<std::string, std::string>, base::Error> found;
-  for (const schema::Kind* kind : AllMatchedVersions(spec, types)) {
-    const schema::ClusterSchema of_cluster =
-        schema::FindClusterSchema(kind->schema, {kind->group, kind->version}, kind->kind);
-    const schema::Schema* object = of_cluster.root ? of_cluster.root.get() : kind->schema;
-    // The server's copy of an OpenAPI document may be out of date.
-    if (object == nullptr || of_cluster.is_published || !of_cluster.problem.empty() ||
-        (object->origin == schema::Origin::kBuiltin && schema::IsTargetNewer()))
-      return {};
-    const base::ErrorList failures =
-        mutates
-            ? FailuresOfMutations(spec, *object)
-            : FailuresOfValidations(spec, *object, operations == BitOf(match::Operation::kCreate));
-    if (failures.empty()) return {};
-    for (const base::Error& failure : failures)
-      found.try_emplace({failure.path, failure.message}, failure);
-  }
-  base::ErrorList out;
-  for (auto& [key, failure] : found) out.push_back(std::move(failure));
-  return out;
+  if (type == nullptr || type->family == policy::Family::kNative) return {};
+  return type->has_rules ? FailuresOfClassicPolicy(spec, types)
+                         : FailuresOfCelPolicy(spec, type->verb, types);
 }
 
 }  // namespace portcullis::mistakes

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_MISTAKES_CERTAIN_FAILURES_H_
 #define PORTCULLIS_MISTAKES_CERTAIN_FAILURES_H_
 
-// Proves that a policy of policies.kyverno.io ends in an error for every object that it matches,
+// Proves that a Kyverno policy, CEL or classic, ends in an error for every object that it matches,
 // and so denies them all (docs/reference/checking-files/check.md). The webhook refuses such a
 // policy, so whatever depends on a branch, a loop or an unknown schema is no proof. The function is
 // thread-safe, and its time is linear in the policy's size for each matched kind.

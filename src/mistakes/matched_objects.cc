@@ -32,6 +32,8 @@ const schema::Kind* KindOf(std::string_view group, std::string_view version,
   return part == nullptr ? nullptr : types.FindKind(part->group, part->version, part->kind);
 }
 
+}  // namespace
+
 Kinds KindsOfRule(const Value& rule, const schema::TypeTable& types) {
   const Value* match = doc::Member(rule, "match");
   if (match == nullptr) return {};
@@ -54,8 +56,6 @@ Kinds KindsOfRule(const Value& rule, const schema::TypeTable& types) {
   }
   return out;
 }
-
-}  // namespace
 
 Kinds KindsOfConstraints(const Value& spec, const schema::TypeTable& types) {
   Kinds out;

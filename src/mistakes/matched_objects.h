@@ -17,6 +17,9 @@ namespace portcullis::mistakes {
 // Returns the kinds that the spec's `matchConstraints` name. An unknown kind is a null pointer.
 std::vector<const schema::Kind*> KindsOfConstraints(const doc::Value& spec,
                                                     const schema::TypeTable& types);
+// Returns the kinds that the `match` of a classic rule names, in the same form.
+std::vector<const schema::Kind*> KindsOfRule(const doc::Value& rule,
+                                             const schema::TypeTable& types);
 // Returns true if one of the spec's `resourceRules` matches this operation on a namespaced
 // resource.
 bool MatchesRequest(const doc::Value& spec, match::Operation operation,

@@ -12,6 +12,8 @@ import yaml
 
 CEL = "policies.kyverno.io/v1"
 POOL = "Object{spec: Object.spec{nodeSelector: {'pool': 'spot'}}}"
+PODS = [pod("a"), pod("b", hostPID=True, nodeSelector={"a": "b"})]
+MISSING, NAME = "{{ request.object.spec.hostPid }}", "{{ request.object.metadata.name }}"
 LABEL = "Object{metadata: Object.metadata{labels: {'a': 'b'}}}"
 
 
@@ -28,6 +30,51 @@ def mutates(*expressions, **spec):
 def validates(expression, **spec):
     policy = validating("p", expression)
     return policy | {"spec": policy["spec"] | spec}
+
+
+def of_kind(kind, policy):
+    return policy | {"kind": kind, "metadata": policy["metadata"] | {"namespace": "default"}}
+
+
+def verifies(expression, **spec):
+    images = {
+        "attestors": [{"name": "unused", "notary": {"certs": {"value": "none"}}}],
+        "matchImageReferences": [{"glob": "registry.example/*"}],
+    }
+    return validates(expression, **images, **spec) | {"kind": "ImageValidatingPolicy"}
+
+
+def patches(*expressions, **spec):
+    return mutates(mutations=[{"patchType": "JSONPatch", "jsonPatch": {"expression": e}} for e in expressions], **spec)
+
+
+def adds(path, value):
+    return f"[JSONPatch{{op: 'add', path: '{path}', value: {value}}}]"
+
+
+def equals(key, value="x"):
+    return {"key": key, "operator": "Equals", "value": value}
+
+
+def denies(conditions, **rule):
+    return classic("p", validate={"deny": {"conditions": conditions}}, **rule)
+
+
+def labels_with(value, **rule):
+    return classic("p", mutate={"patchStrategicMerge": {"metadata": {"labels": {"a": value}}}}, **rule)
+
+
+def in_cel(expression, **rule):
+    return classic("p", validate={"cel": {"expressions": [{"expression": expression}]}}, **rule)
+
+
+def with_rules(*policies, **spec):
+    rules = [one["spec"]["rules"][0] | {"name": f"r{number}"} for number, one in enumerate(policies)]
+    return policies[0] | {"spec": policies[0]["spec"] | {"rules": rules} | spec}
+
+
+def selecting(*kinds, **resources):
+    return {"any": [{"resources": {"kinds": list(kinds)} | resources}]}
 
 
 def in_spec(fields):
@@ -67,8 +114,7 @@ def run(*words, text):
 
 
 def results_for_pods(policy, tmp_path):
-    pods = [pod("a"), pod("b", hostPID=True, nodeSelector={"a": "b"})]
-    (tmp_path / "pods.yaml").write_text(yaml.safe_dump_all(pods))
+    (tmp_path / "pods.yaml").write_text(yaml.safe_dump_all(PODS))
     return {
         row["result"] for row in run("apply", "-", "-r", tmp_path / "pods.yaml", text=json.dumps(policy))["results"]
     }
@@ -93,6 +139,32 @@ ALWAYS_FAIL = [
     validates("object.metadata.nme.startsWith('a') || object.metadata.nme == 'b'"),
     validates("has(object.spec.hostPID) ? object.spec.a == 1 : object.spec.b == 1"),
     validates("oldObject.metadata.name == 'a'"),
+    validates("[object.spec.hostPid].size() == 1"),
+    validates("true", matchConditions=variables(team="object.metadata.label.team == 'a'")),
+    of_kind("NamespacedValidatingPolicy", validates("object.spec.hostPid == false")),
+    of_kind("NamespacedMutatingPolicy", mutates(POOL)),
+    mutates(in_spec("hostname: object.metadata.nme")),
+    mutates(in_spec("hostname: object.metadata.nme, hostname: 'a'")),
+    mutates(in_spec("hostname: oldObject.metadata.name")),
+    mutates(LABEL, matchConditions=variables(team="object.metadata.label.team == 'a'")),
+    patches(adds("/spec/hostname", "variables.name"), variables=variables(name="object.metadata.nme")),
+    verifies("object.spec.hostPid == false"),
+    of_kind("NamespacedImageValidatingPolicy", verifies("object.spec.container.size() > 0")),
+    denies([equals(MISSING), equals(NAME)]),
+    denies({"any": [equals(NAME, "team-{{ request.object.metadata.label.team }}")]}),
+    denies({"all": [equals(NAME)]}, preconditions={"all": [equals(MISSING)]}),
+    of_kind("Policy", denies({"all": [equals(MISSING)]})),
+    classic("p", validate={"pattern": {"metadata": {"name": MISSING}}}),
+    classic("p", validate={"anyPattern": [{"kind": "Pod"}, {"metadata": {"name": MISSING}}]}),
+    labels_with(MISSING),
+    with_rules(labels_with(MISSING), validationFailureAction="Audit"),
+    with_rules(labels_with(MISSING), denies([equals(MISSING)])),
+]
+# A rule with `cel` reports an error as a failure, and the other policy also has a rule that passes.
+ALWAYS_DENY = [
+    in_cel("object.spec.hostPid == false"),
+    in_cel("oldObject.metadata.name == 'a'", match=selecting("Pod", operations=["CREATE"])),
+    with_rules(denies([equals(NAME)]), denies([equals(MISSING)])),
 ]
 MAY_WORK = [
     mutates(f"has(object.spec.hostPID) ? {POOL} : {LABEL}"),
@@ -111,6 +183,18 @@ MAY_WORK = [
     validates("object.kind == 'Pod' && object.apiVersion == 'v1'"),
     validates("object.spec.nodeSelector.a == 'b'"),
     validates("true", variables=variables(unused="object.spec.hostPid")),
+    mutates(in_spec("hostname: object.metadata.?nme.orValue('a')")),
+    verifies("!has(object.spec.hostPid)"),
+    denies([equals("{{ request.object.spec.hostPid || '' }}")]),
+    denies([equals("{{ request.object.spec.nodeSelector.a }}")]),
+    denies([equals("{{ request.object.spec.containers.name }}")]),
+    denies([equals("{{ request.object.kind }}"), equals(MISSING)]),
+    denies([equals("\\" + MISSING)]),
+    denies([equals(MISSING)], preconditions=[equals(NAME, "b")]),
+    classic("p", validate={"message": MISSING, "pattern": {"metadata": {"name": "a"}}}),
+    in_cel("!has(object.spec.hostPid)"),
+    with_rules(denies([equals(NAME)]), denies([equals(MISSING)]), applyRules="One"),
+    with_rules(denies([equals(NAME)]), denies([equals(MISSING)], match=selecting("Pod", names=["b"]))),
 ]
 DENY_NOT_ALL = [
     mutates(POOL, failurePolicy="Ignore"),
@@ -127,12 +211,46 @@ DENY_NOT_ALL = [
         "object.spec.targetCPUUtilizationPercentage > 0",
         matchConstraints=matching("horizontalpodautoscalers", group="autoscaling"),
     ),
+    validates("true", matchConditions=variables(has="has(object.spec.hostPid)", on="object.spec.hostPid == true")),
+    mutates(in_spec("hostname: object.spec.host"), matchConditions=variables(has="has(object.spec.host)")),
+    patches(adds("/spec/host", "'a'"), adds("/spec/hostname", "object.spec.host")),
+    verifies("object.spec.hostPid == true", validationActions=["Audit"]),
+    verifies("object.spec.hostPid == true", matchConstraints=matching("pods", operations=["DELETE"])),
+    obj(
+        CEL,
+        "GeneratingPolicy",
+        "p",
+        spec={
+            "matchConstraints": matching("pods"),
+            "generate": [{"expression": "generator.Apply(object.metadata.nme, [])"}],
+        },
+    ),
+    with_rules(denies([equals(MISSING)]), validationFailureAction="Audit"),
+    with_rules(denies([equals(MISSING)]), failurePolicy="Ignore"),
+    with_rules(denies([equals(MISSING)]), webhookConfiguration={"failurePolicy": "Ignore"}),
+    with_rules(denies([equals(MISSING)]), validationFailureActionOverrides=[{"action": "Audit", "namespaces": ["*"]}]),
+    with_rules(denies([equals(MISSING)]), admission=False, background=True),
+    denies([equals(MISSING)], match=selecting("Pod", "Widget")),
+    denies([equals("{{ request.object.spec.hostPID }}")], match=selecting("Pod", "Service")),
+    labels_with(MISSING, match=selecting("Pod", operations=["DELETE"])),
+    in_cel("object.spec.hostPid == true", celPreconditions=variables(has="has(object.spec.hostPid)")),
+    in_cel("oldObject.metadata.name == 'a'"),
+    denies([equals("{{ request.oldObject.spec.hostPid }}")]),
 ]
 
 
-@pytest.mark.parametrize("policy", ALWAYS_FAIL)
+def admitted_pods(policy, tmp_path):
+    (tmp_path / "policy.json").write_text(json.dumps(policy))
+    command = [BINARY, "review", tmp_path / "policy.json", "-r", "-"]
+    done = subprocess.run(command, input=yaml.safe_dump_all(PODS), capture_output=True, text=True, check=False)
+    return [json.loads(line)["response"]["allowed"] for line in done.stdout.splitlines()]
+
+
+@pytest.mark.parametrize("policy", ALWAYS_FAIL + ALWAYS_DENY)
 def test_a_policy_that_always_fails_is_refused(server, policy, tmp_path):
-    assert results_for_pods(policy, tmp_path) == {"error"}
+    if policy in ALWAYS_FAIL:
+        assert results_for_pods(policy, tmp_path) == {"error"}
+    assert admitted_pods(policy, tmp_path) == [False, False]
     response = write(server, policy)
     assert not response["allowed"]
     assert "fails on every object that it matches" in response["status"]["message"]
@@ -154,6 +272,34 @@ def test_a_stored_failure_can_be_edited(server):
     assert "fails on every object" in str(response["warnings"])
     for old in (mutates(LABEL), mutates(in_spec("tolerations: []")), mutates(POOL, failurePolicy="Ignore")):
         assert not write(server, mutates(POOL), old)["allowed"]
+
+
+def test_a_stored_failure_of_a_classic_rule_can_be_edited(server):
+    stored = labels_with(MISSING)
+    assert write(server, with_rules(denies([equals(NAME)]), stored), old=stored)["allowed"]
+    assert not write(server, stored, old=labels_with(NAME))["allowed"]
+
+
+def test_a_policy_is_compared_with_the_others_that_its_writer_may_read():
+    def on_replicas(resource, name, namespace=None):
+        rules = matching(resource, group="apps", operations=["UPDATE"])
+        policy = validates("object.spec.?replicas.orValue(0) < 9", matchConstraints=rules)
+        if namespace is None:
+            return policy | {"metadata": {"name": name}}
+        return policy | {"kind": "NamespacedValidatingPolicy", "metadata": {"name": name, "namespace": namespace}}
+
+    loaded = {
+        "cluster": on_replicas("statefulsets/scale", "cluster"),
+        "tenant": on_replicas("deployments/scale", "tenant", "shop"),
+    }
+    with Server("beside", {name: json.dumps(policy) for name, policy in loaded.items()}) as running:
+        for written, is_unseen in (
+            (on_replicas("statefulsets", "new", "lab"), False),
+            (on_replicas("deployments", "new", "shop"), False),
+            (on_replicas("deployments", "new", "lab"), True),
+            (on_replicas("statefulsets", "cluster"), True),  # it replaces the policy that sees the scaling
+        ):
+            assert ("kubectl scale" in str(write(running, written))) == is_unseen, written
 
 
 def test_a_crd_may_gain_a_field():
