@@ -31,11 +31,14 @@ CASES = {
 }
 
 
-def write_requests(path: pathlib.Path) -> None:
+def write_requests(path: pathlib.Path, are_updates: bool) -> None:
     """Write requests in the namespaces of the exceptions, but with other names. Some of them are denied."""
     rng = random.Random(2)
     objects = [gen_resources.resource(rng, number) for number in range(10**6, 10**6 + 200)]
-    path.write_text("".join(json.dumps(gen_resources.review(one, 0)) + "\n" for one in objects))
+    reviews = [gen_resources.review(one, 0) for one in objects]
+    for review in reviews if are_updates else []:
+        review["request"] |= {"operation": "UPDATE", "oldObject": review["request"]["object"]}
+    path.write_text("".join(json.dumps(review) + "\n" for review in reviews))
 
 
 def measure(work: pathlib.Path, rounds: int) -> tuple[float, float, float]:
@@ -64,21 +67,18 @@ def main() -> int:
     options = parser.parse_args()
     work = options.work.resolve()
     bench_serve.prepare(work, [])
-    # A server reloads its policies after each write beside its certificate, so its log must be elsewhere.
-    (work / "logs").mkdir(exist_ok=True)
-    (work / "serve.log").unlink(missing_ok=True)
-    (work / "serve.log").symlink_to("logs/serve.log")
     bench_serve.OPTIONS.append("--exception-namespace=exceptions")
-    write_requests(work / "requests.jsonl")
     is_too_slow = False
     for title, (language, count, flags) in CASES.items():
         for name in WITHOUT, WITH:
             tenfold.write_documents(work / name / "policies.yaml", tenfold.make_policies(language, count))
         exceptions = tenfold.generate_exceptions(work / WITH / "policies.yaml", 1, options.exceptions, flags)
         tenfold.write_documents(work / WITH / "exceptions.yaml", exceptions)
-        without, with_exceptions, ratio = measure(work, options.rounds)
-        is_too_slow = is_too_slow or ratio > LARGEST_RATIO
-        print(f"{title}: {without:.0f} us, {with_exceptions:.0f} us, {ratio:.2f} times", flush=True)
+        for operation in "CREATE", "UPDATE":
+            write_requests(work / "requests.jsonl", operation == "UPDATE")
+            without, with_exceptions, ratio = measure(work, options.rounds)
+            is_too_slow = is_too_slow or ratio > LARGEST_RATIO
+            print(f"{title}, {operation}: {without:.0f} us, {with_exceptions:.0f} us, {ratio:.2f} times", flush=True)
     return int(is_too_slow)
 
 

@@ -5,6 +5,7 @@ A run that writes JSON lists every exception, and so evaluates them all. It is t
 
 import json
 import re
+from xml.etree import ElementTree
 
 from policy_samples import CEL, merging, mutating, with_spec
 from scenario import PINNED, ROUNDS, Scenario, classic, deployment, obj, pod, validating
@@ -208,6 +209,82 @@ class Drawn(Scenario):
         self.compare(CLASSIC_POLICIES, self.draw_classic)
 
 
+class DrawnContainers(Scenario):
+    """The webhook also leaves out the exceptions for containers from other repositories.
+
+    Its reference is `apply -o json`, which evaluates all exceptions of the namespace.
+    """
+
+    IMAGES = ["proxy:latest", "proxy:1", "mesh.example/proxy:latest", "mesh.example:5000/log:latest", "app:1"]
+    SELECTORS = [
+        "docker.io/library/proxy",
+        "index.docker.io/library/proxy:latest",
+        "side=mesh.example/proxy:l*",
+        "mesh.example:5000/log:latest",
+        "mesh.example/other, docker.io/library/proxy",
+        "mesh.example/proxy-2",
+    ]
+
+    def draw_pod(self, name, namespace, **spec):
+        pick = self.random.choice
+        containers = [{"name": "app", "image": "app:1"}, {"name": pick(["side", "log"]), "image": pick(self.IMAGES)}]
+        others = pick([{}, {}, {"initContainers": [{"name": "init", "image": pick(self.IMAGES)}]}])
+        return placed(namespace, pod(name, containers=containers, **others, **spec))
+
+    def draw_exception(self, name, policy):
+        pick = self.random.choice
+        namespace, subject = pick(NAMESPACES), pick([None, *(f"pod-{number}" for number in range(12))])
+        fails = self.random.random() < 0.2
+        if policy["kind"] == "ValidatingPolicy":
+            conditions = [f"request.name == '{subject}'"] * bool(subject) + ["object.spec.missing == 1"] * fails
+            exception = cel_exception(name, policy, *conditions or ["true"])
+        else:
+            match = {"any": [{"resources": {"kinds": ["Pod"]} | ({"names": [subject]} if subject else {})}]}
+            failing = {"all": [{"key": "{{ request.object.spec.missing }}", "operator": "Equals", "value": "a"}]}
+            exception = classic_exception(
+                name, policy, match, **{"conditions": failing, "background": False} if fails else {}
+            )
+        exception = for_container(exception, namespace)
+        exception["metadata"]["annotations"]["portcullis/containers"] = pick(self.SELECTORS)
+        return placed(namespace, exception) if self.random.random() < 0.15 else exception
+
+    def compare(self, policy):
+        self.write("policies.yaml", policy)
+        places = [(f"pod-{number}", namespace) for namespace in NAMESPACES for number in range(12)]
+        seen = set()
+        for _ in range(3 * ROUNDS):
+            self.write("exceptions.yaml", *(self.draw_exception(f"e{number}", policy) for number in range(60)))
+            self.write("objects.yaml", *(self.draw_pod(*place) for place in places))
+            # Each old Pod differs from the new one, because `apply` tolerates no violation in an unchanged object.
+            self.write("old.yaml", *(self.draw_pod(*place, hostname="old") for place in places))
+            for operation in "", " --operation UPDATE --old old.yaml":
+                command = APPLY + TRUST + operation
+                self.cli(command + " --validate off --show-passes" + WITHOUT_INDEX, None)
+                rows = json.loads(self.read("all.json"))["results"]
+                self.cli(command + " --validate off --show-passes -o junit=indexed.xml", None)
+                reviews = self.cli(command.replace("apply", "review"), None).splitlines()
+                self.assertEqual(len(reviews), len(places))
+                for place, review in zip(places, reviews):
+                    own = [row for row in rows if (row["resource"]["name"], row["resource"]["namespace"]) == place]
+                    failed = [row for row in own if row["result"] == "fail"]
+                    response = json.loads(review)["response"]
+                    self.assertEqual(response["allowed"], not failed, (place, operation))
+                    errors = " ".join(row["properties"].get("exceptionErrors", "") for row in failed)
+                    message = response.get("status", {}).get("message", "")
+                    self.assertEqual(*(set(re.findall(r"[\w-]+/e\d+", text)) for text in (errors, message)), place)
+                    seen |= {(row["result"], bool(row["exceptions"]), bool(errors)) for row in own}
+                cases = ElementTree.fromstring(self.read("indexed.xml"))
+                self.assertEqual(len(cases.findall(".//failure")), sum(row["result"] == "fail" for row in rows))
+        # The drawn exceptions have exempted containers, missed them, and ended in errors.
+        self.assertLessEqual({("skip", True, False), ("fail", False, False), ("fail", False, True)}, seen)
+
+    def test_cel_exceptions_give_the_same_results(self):
+        self.compare(CEL_POLICIES[0])
+
+    def test_classic_exceptions_give_the_same_results(self):
+        self.compare(CLASSIC_POLICIES[0])
+
+
 class Examples(Scenario):
     def setUp(self):
         super().setUp()
@@ -230,6 +307,16 @@ class Examples(Scenario):
         expired = cel_exception("old", NO_LATEST, "request.namespace == 'lab'", expiresAt="2020-01-01T00:00:00Z")
         self.write("exceptions.yaml", *self.others, expired)
         self.cli(APPLY, 1, "not exempted by trusted/old: expired at", "not exempted by 5 exceptions that do not match")
+
+    def test_only_verbose_output_names_many_container_exceptions_for_other_objects(self):
+        containers = [{"name": "app", "image": "app:1"}, {"name": "proxy", "image": "proxy:latest"}]
+        self.write("objects.yaml", placed("shop", pod(containers=containers)))
+        others = [for_container(cel_exception(f"e{n}", NO_LATEST, f"request.name == 'e{n}'"), "shop") for n in range(4)]
+        self.write("exceptions.yaml", *others[:3])
+        self.cli(APPLY, 1, "not exempted by trusted/e2")
+        self.write("exceptions.yaml", *others)
+        self.cli(APPLY, 1, absent="not exempted by")
+        self.cli(APPLY + " -v", 1, "not exempted by trusted/e3")
 
     def test_a_warning_says_how_to_see_the_reason(self):
         self.write("exceptions.yaml", *self.others)

@@ -1,6 +1,7 @@
 #include "policy/kyverno/cel/validating_exceptions.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -8,6 +9,7 @@
 #include "policy/kyverno/cel/exception_needs.h"
 #include "policy/kyverno/common/other_images.h"
 #include "policy/kyverno/common/report.h"
+#include "policy/kyverno/common/request_containers.h"
 
 namespace portcullis::policy::kyverno {
 namespace {
@@ -35,19 +37,29 @@ Evaluation EvaluateWithoutContainers(
     absl::FunctionRef<Evaluation(RequestContext&, const LeaveOutContainers*)> evaluate) {
   const PolicyCommon& rule = RuleForKind(policy, context.request);
   const ExceptionIndex& index = rule.container_exception_index;
-  const auto exceptions = [&] {
-    ExceptionScopes scopes;
-    for (const std::uint32_t number : index.FindCovering(context))
-      scopes.push_back(&rule.container_exceptions[number].exception->scope);
-    return scopes;
+  const auto scope_of = [&](std::uint32_t number) {
+    return &rule.container_exceptions[number].exception->scope;
+  };
+  const auto scopes = [&](const ExceptionNumbers& numbers) {
+    ExceptionScopes out(numbers.size());
+    std::ranges::transform(numbers, out.begin(), scope_of);
+    return out;
+  };
+  // Returns the exceptions that may match the request, or whose mismatch is explained.
+  const auto candidates = [&](Activation& activation, RequestContext& request) {
+    const IndexedValues values = IndexedValuesOf(activation, index);
+    return request.explain_failures ? index.FindExplained(values, /*now_ns=*/0, request)
+                                    : index.Find(values, request);
   };
   std::optional<Grants> grants;  // the exceptions granted for the unchanged request
   const auto grant = [&](RequestContext& request) {
     Activation activation(rule, request);
-    const IndexedValues values =
-        request.explain_failures ? IndexedValues() : IndexedValuesOf(activation, index);
-    const Grants found = AskExceptions(rule, rule.container_exceptions, index.Find(values, request),
-                                       Effect::kAdmits, activation, request);
+    ExceptionNumbers asked = candidates(activation, request);
+    std::erase_if(asked, [&](std::uint32_t number) {
+      return !NamesContainerOf(*scope_of(number), request.request);
+    });
+    const Grants found =
+        AskExceptions(rule, rule.container_exceptions, asked, Effect::kAdmits, activation, request);
     ExceptionScopes granted;
     for (const PolicyException* exception : found.granted) granted.push_back(&exception->scope);
     if (!grants) grants.emplace(found);
@@ -55,14 +67,16 @@ Evaluation EvaluateWithoutContainers(
   };
   std::vector<Evaluation> results;
   const ContainerDecision decision = DecideWithoutContainers(
-      context, policy.self_service, exceptions, grant,
+      context, policy.self_service, [&] { return scopes(index.FindCovering(context)); }, grant,
       [&](RequestContext& request, const LeaveOutContainers* leave_out) {
         const Evaluation& result = results.emplace_back(evaluate(request, leave_out));
         return result.matched ? RuleOutcome{result.outcome, result.message} : RuleOutcome();
       });
   Evaluation out = std::move(results[decision.evaluation]);
-  if (out.outcome == Outcome::kFail && context.explain_failures)
-    ExplainOtherImages(exceptions(), context, out.withheld);
+  if (out.outcome == Outcome::kFail && context.explain_failures) {
+    Activation activation(rule, context);
+    ExplainOtherImages(scopes(candidates(activation, context)), context, out.withheld);
+  }
   if (!grants) return out;
   base::Arena& arena = context.arena;
   const TextList keys = decision.Exceptions(arena);

@@ -8,6 +8,7 @@
 
 #include "policy/kyverno/common/other_images.h"
 #include "policy/kyverno/common/report.h"
+#include "policy/kyverno/common/request_containers.h"
 
 namespace portcullis::policy::kyverno::classic {
 namespace {
@@ -28,16 +29,18 @@ class RepeatedValidation {
   // Evaluates the rule, and adds its result to `out` if there is one. Returns true if the rule
   // applied, which `applyRules: One` needs to know.
   bool Run(RuleAnswers& out) {
-    const auto scopes = [this] {
+    const auto scopes = [this](const ExceptionNumbers& numbers) {
       ExceptionScopes found;
-      for (const Exception* exception :
-           NamingRule(policy_.container_exception_index.FindCovering(context_)))
-        found.push_back(&exception->scope);
+      for (const Exception* exception : NamingRule(numbers)) found.push_back(&exception->scope);
       return found;
     };
     std::vector<std::optional<RuleResult>> results;
     const ContainerDecision decision = DecideWithoutContainers(
-        context_, policy_.self_service, scopes,
+        context_, policy_.self_service,
+        [&] {
+          return MayMatchUpdate() ? scopes(policy_.container_exception_index.FindCovering(context_))
+                                  : ExceptionScopes();
+        },
         [this](RequestContext& request) { return Granted(request); },
         [&](RequestContext& request, const LeaveOutContainers* leave_out) {
           const auto& result =
@@ -49,14 +52,35 @@ class RepeatedValidation {
       ClearUsedIfUnneeded(*result);
     if (decision.is_exempt()) result = RuleResult::Of(Outcome::kSkip, {});
     if (!result) return false;
-    if (result->outcome == Outcome::kFail && context_.explain_failures)
-      ExplainOtherImages(scopes(), context_, withheld_);
+    if (result->outcome == Outcome::kFail && context_.explain_failures) {
+      const Subject subject = SubjectOf(context_, variables_.requester());
+      ExplainOtherImages(scopes(Candidates(subject, context_)), context_, withheld_);
+    }
     Describe(decision, *result);
     out.push_back({&rule_, *result});
     return decision.outcome == Outcome::kPass || decision.outcome == Outcome::kFail;
   }
 
  private:
+  // Returns false if the rule matches neither this update nor the creation of its object. That is
+  // so for the rules that autogen has made for other kinds.
+  bool MayMatchUpdate() const {
+    const Requester anyone;
+    Subject subject = SubjectOf(context_, anyone);
+    if (rule_.match.filters().empty() || rule_.match.NamesRequest(subject)) return true;
+    subject.operation = match::Operation::kCreate;
+    subject.subresource = {};
+    return rule_.match.NamesRequest(subject);
+  }
+
+  // Returns the container exceptions that may match the subject, or whose mismatch is explained.
+  ExceptionNumbers Candidates(const Subject& subject, RequestContext& request) const {
+    const ExceptionIndex& index = policy_.container_exception_index;
+    const IndexedValues values = IndexedValuesOf(subject);
+    return request.explain_failures ? index.FindExplained(values, /*now_ns=*/0, request)
+                                    : index.Find(values, request);
+  }
+
   // Returns the container exceptions among `numbers` that are about the rule. An exception that
   // names the original Pod rule also covers its autogen rules, because a Pod and its controller
   // have the same containers.
@@ -97,9 +121,8 @@ class RepeatedValidation {
     const bool explains = request.explain_failures;
     ExceptionScopes granted;
     TenantBudget budget;
-    const IndexedValues values = explains ? IndexedValues() : IndexedValuesOf(subject);
-    for (const Exception* exception :
-         NamingRule(policy_.container_exception_index.Find(values, request))) {
+    for (const Exception* exception : NamingRule(Candidates(subject, request))) {
+      if (!NamesContainerOf(exception->scope, request.request)) continue;
       const ExceptionAnswer answer = Ask(*exception, rule, subject, variables, budget, explains);
       if (answer.state == ExceptionAnswer::State::kApplies) {
         granted.push_back(&exception->scope);

@@ -10,11 +10,18 @@
 #include <utility>
 
 #include "base/count_text.h"
+#include "policy/kyverno/common/request_containers.h"
 
 namespace portcullis::policy::kyverno {
 namespace {
 
-using NeededFields = std::bitset<kIndexedFieldCount>;
+// An exception for containers also needs a container from one of its repositories. The index reads
+// that field from the scope and the request itself, and a request has several values for it.
+constexpr std::size_t kRepositoryField = kIndexedFieldCount;
+constexpr std::size_t kFieldsWithRepository = kRepositoryField + 1;
+
+using NeededFields = std::bitset<kFieldsWithRepository>;
+using SearchedValues = std::array<std::optional<std::string_view>, kFieldsWithRepository>;
 
 // Lists exceptions under each text that they accept in one field.
 class ExceptionsByText {
@@ -35,6 +42,13 @@ class ExceptionsByText {
     }
   }
 
+  // Returns the total size of the lists of exceptions that accept the value.
+  std::size_t Count(std::string_view value) const {
+    std::size_t count = 0;
+    ForEachList(value, [&](const auto& list) { count += list.size(); });
+    return count;
+  }
+
  private:
   using Lists = std::map<std::string, std::vector<std::uint32_t>, std::less<>>;
   Lists by_value_;
@@ -46,18 +60,17 @@ class ExceptionsByText {
 struct ExceptionGroup {
   NeededFields needed;
   std::vector<std::uint32_t> members;
-  std::array<ExceptionsByText, kIndexedFieldCount> by_field;
+  std::array<ExceptionsByText, kFieldsWithRepository> by_field;
 
   // Appends the members that accept all the values. It starts from the field that the fewest
   // accept, so many exceptions for one namespace are no slower than a few.
-  void Find(const IndexedValues& values, ExceptionNumbers& out) const {
+  void Find(const SearchedValues& values, ExceptionNumbers& out) const {
     using List = std::span<const std::uint32_t>;
     std::optional<std::size_t> rarest;
     std::size_t fewest = std::numeric_limits<std::size_t>::max();
-    for (std::size_t field = 0; field < kIndexedFieldCount; ++field) {
+    for (std::size_t field = 0; field < kFieldsWithRepository; ++field) {
       if (!needed[field] || !values[field]) continue;
-      std::size_t count = 0;
-      by_field[field].ForEachList(*values[field], [&](List list) { count += list.size(); });
+      const std::size_t count = by_field[field].Count(*values[field]);
       if (count == 0) return;
       if (count < fewest) rarest = field;
       fewest = std::min(fewest, count);
@@ -67,7 +80,7 @@ struct ExceptionGroup {
       return;
     }
     const auto accepts_all = [&](std::uint32_t number) {
-      for (std::size_t field = 0; field < kIndexedFieldCount; ++field) {
+      for (std::size_t field = 0; field < kFieldsWithRepository; ++field) {
         if (!needed[field] || !values[field] || field == *rarest) continue;
         bool accepts = false;
         by_field[field].ForEachList(*values[field], [&](List list) {
@@ -122,6 +135,33 @@ struct ExceptionIndex::Tables {
   std::vector<bool> is_scoped;  // for each exception, the result of only_validates()
   std::size_t unscoped = 0;     // the number of exceptions that cover every namespace
   std::multimap<std::int64_t, std::uint32_t> by_expiry;  // has only the unscoped exceptions
+
+  // Unless `by_repository` is set, the request's containers rule out no exception.
+  ExceptionNumbers Find(const IndexedValues& values, bool by_repository,
+                        const RequestContext& context) const {
+    ExceptionNumbers out{base::ArenaAllocator<std::uint32_t>(context.arena)};
+    SearchedValues searched;
+    std::ranges::copy(values, searched.begin());
+    searched[kCoveredNamespace] = context.request.ns;
+    std::optional<std::set<std::string>> repositories;
+    for (const ExceptionGroup& group : groups) {
+      if (!by_repository || !group.needed[kRepositoryField]) {
+        group.Find(searched, out);
+        continue;
+      }
+      // Parsing the images takes longer than the search, and most namespaces do not need it.
+      if (group.needed[kCoveredNamespace] &&
+          group.by_field[kCoveredNamespace].Count(context.request.ns) == 0)
+        continue;
+      if (!repositories) repositories = RepositoriesOfRequest(context.request);
+      for (const std::string& repository : *repositories) {
+        searched[kRepositoryField] = repository;
+        group.Find(searched, out);
+      }
+    }
+    SortExceptionNumbers(out);
+    return out;
+  }
 };
 
 ExceptionIndex::ExceptionIndex(std::vector<Entry> entries) {
@@ -133,6 +173,7 @@ ExceptionIndex::ExceptionIndex(std::vector<Entry> entries) {
     NeededFields needed;
     for (std::size_t field = 0; field < kIndexedFieldCount; ++field)
       needed[field] = !needs.fields[field].empty();
+    needed[kRepositoryField] = !entry.scope->containers.empty();
     const auto known = std::ranges::find(tables->groups, needed, &ExceptionGroup::needed);
     ExceptionGroup& group = known == tables->groups.end() ? tables->groups.emplace_back() : *known;
     group.needed = needed;
@@ -141,6 +182,8 @@ ExceptionIndex::ExceptionIndex(std::vector<Entry> entries) {
       for (const ExceptionNeeds::Text& need : needs.fields[field])
         group.by_field[field].Add(need, number);
     }
+    for (const ContainerSelector& selector : entry.scope->containers)
+      group.by_field[kRepositoryField].Add({selector.repository}, number);
     tables->used |= needed;
     tables->is_scoped.push_back(entry.scope->only_validates());
     if (entry.scope->only_validates()) continue;
@@ -151,17 +194,20 @@ ExceptionIndex::ExceptionIndex(std::vector<Entry> entries) {
 }
 
 ExceptionNumbers ExceptionIndex::Find(IndexedValues values, const RequestContext& context) const {
-  ExceptionNumbers out{base::ArenaAllocator<std::uint32_t>(context.arena)};
-  if (tables_ == nullptr) return out;
-  if (context.lists_all_exceptions) values = {};
-  values[kCoveredNamespace] = context.request.ns;
-  for (const ExceptionGroup& group : tables_->groups) group.Find(values, out);
-  SortExceptionNumbers(out);
-  return out;
+  if (tables_ == nullptr)
+    return ExceptionNumbers(base::ArenaAllocator<std::uint32_t>(context.arena));
+  if (context.lists_all_exceptions) return tables_->Find({}, /*by_repository=*/false, context);
+  return tables_->Find(values, tables_->used[kRepositoryField], context);
 }
 
 ExceptionNumbers ExceptionIndex::FindExplained(const IndexedValues& values, std::int64_t now_ns,
                                                RequestContext& context) const {
+  if (tables_ != nullptr && tables_->used[kRepositoryField] && !context.lists_all_exceptions) {
+    // An explanation also says that a container has another image than its exception names.
+    ExceptionNumbers matching = tables_->Find(values, /*by_repository=*/false, context);
+    ExceptionNumbers covering = tables_->Find({}, /*by_repository=*/false, context);
+    return covering.size() - matching.size() <= kMostUnmatchedExceptions ? covering : matching;
+  }
   ExceptionNumbers out = Find(values, context);
   if (CountUnlisted(out) == 0) return out;
   for (const auto& [expires_at_ns, number] : tables_->by_expiry) {

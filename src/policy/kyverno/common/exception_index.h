@@ -3,7 +3,8 @@
 
 // Finds the exceptions of a policy that may affect a request, so that the others cost it no time.
 // Each family works out the namespaces and names that an exception provably needs. The index leaves
-// an exception out only if asking it would give "does not match", and never an error.
+// an exception out only if asking it would give "does not match", and never an error. An exception
+// for containers is also left out if the request has no image from one of its repositories.
 //
 // An index never changes, and is shared by threads. Its copies share their memory.
 
@@ -70,7 +71,7 @@ class ExceptionIndex {
   // Returns the exceptions whose needs the request meets. It sets kCoveredNamespace itself, and
   // ignores the other values if the context lists all exceptions.
   ExceptionNumbers Find(IndexedValues values, const RequestContext& context) const;
-  // Returns the exceptions that may cover the request's namespace, whatever their conditions are.
+  // Returns the exceptions for the request's namespace and images, whatever their conditions are.
   ExceptionNumbers FindCovering(const RequestContext& context) const { return Find({}, context); }
   // Returns the exceptions for which a result says why they do not apply. That is all of them,
   // unless Find leaves out more than kMostUnmatchedExceptions.

@@ -11,6 +11,7 @@
 #include "go/text.h"
 #include "go/unix_time.h"
 #include "policy/kyverno/common/objects.h"
+#include "policy/kyverno/common/request_containers.h"
 #include "policy/kyverno/common/ttl.h"
 #include "schema/names.h"
 
@@ -22,11 +23,6 @@ using model::kNamespacesAnnotation;
 
 std::string AnnotationPath(std::string_view name) {
   return doc::RenderPath(doc::Path{"metadata", "annotations", std::string(name)});
-}
-
-std::string RepositoryOfParts(const functions::ImageReference& image) {
-  return std::string(image.registry == "index.docker.io" ? "docker.io" : image.registry) +
-         (image.implied_namespace ? "/library/" : "/") + std::string(image.repository);
 }
 
 // Parses one item of the annotation `portcullis/containers`:
@@ -54,7 +50,7 @@ std::optional<ContainerSelector> ParseSelector(std::string_view text) {
   functions::ImageReference image;
   if (base::HasWildcard(sample) || version == ":" || !functions::ParseImageReference(sample, image))
     return std::nullopt;
-  out.repository = RepositoryOfParts(image);
+  out.repository = FullRepositoryOf(image);
   out.digest = image.digest;
   if (out.tag == "*") out.tag.clear();
   return out;
@@ -103,7 +99,7 @@ void LoadLifetime(const doc::Value& exception, const model::Exception& decoded,
 std::string FullImageOf(std::string_view image) {
   functions::ImageReference parts;
   if (!functions::ParseImageReference(image, parts)) return {};
-  return RepositoryOfParts(parts) + (parts.digest.empty() ? ":" : "@") +
+  return FullRepositoryOf(parts) + (parts.digest.empty() ? ":" : "@") +
          std::string(parts.digest.empty() ? parts.tag : parts.digest);
 }
 
@@ -111,7 +107,7 @@ bool ContainerSelector::Matches(const doc::Value& container) const {
   functions::ImageReference image;
   if ((!name.empty() && container.StringAt("name") != name) ||
       !functions::ParseImageReference(container.StringAt("image"), image) ||
-      RepositoryOfParts(image) != repository)
+      FullRepositoryOf(image) != repository)
     return false;
   if (!digest.empty()) return image.digest == digest;
   // If the image has a digest, its tag says nothing about what is pulled, so the tag cannot match.

@@ -18,6 +18,7 @@
 #include "doc/path.h"
 #include "pattern/anchor.h"
 #include "policy/kyverno/common/objects.h"
+#include "policy/kyverno/common/request_containers.h"
 
 namespace portcullis::policy::kyverno {
 namespace {
@@ -26,59 +27,13 @@ using doc::Value;
 
 constexpr std::uint8_t kCreates = BitOf(match::Operation::kCreate);
 constexpr std::uint8_t kUpdates = BitOf(match::Operation::kUpdate);
-constexpr std::string_view kListsOfContainers[] = {"initContainers", "containers",
-                                                   "ephemeralContainers"};
-
-// Calls `visit` for each Pod spec below `value`, which is any map with `containers`. The parsers
-// limit the depth of the recursion.
-void VisitPodSpecs(const Value& value, doc::Path& path,
-                   absl::FunctionRef<void(const Value&, const doc::Path&)> visit) {
-  if (value.is_map() && !doc::Items(value, "containers").empty()) return visit(value, path);
-  const auto descend = [&](doc::PathStep step, const Value& child) {
-    path.push_back(std::move(step));
-    VisitPodSpecs(child, path, visit);
-    path.pop_back();
-  };
-  for (std::size_t i = 0; value.is_list() && i < value.size(); ++i)
-    descend(static_cast<std::int64_t>(i), value.as_list()[i]);
-  if (!value.is_map()) return;
-  for (const doc::MapEntry& entry : value.as_map()) {
-    if (entry.key.is_string() && (entry.value.is_map() || entry.value.is_list()))
-      descend(std::string(entry.key.as_string()), entry.value);
-  }
-}
-
-void VisitPodSpecsOf(const Value& object,
-                     absl::FunctionRef<void(const Value&, const doc::Path&)> visit) {
-  for (const char* name : {"spec", "template"}) {
-    doc::Path path = {name};
-    if (const Value* part = doc::Member(object, name)) VisitPodSpecs(*part, path, visit);
-  }
-}
 
 // Returns the first exception that selects the container, or null.
 const ExceptionScope* FirstThatNames(const ExceptionScopes& exceptions, const Value& container) {
-  constexpr std::uint64_t kWorkOfSelector = 32;  // each match parses the image
   for (const ExceptionScope* exception : exceptions) {
-    for (const ContainerSelector& selector : exception->containers) {
-      if (!base::CountWork(kWorkOfSelector)) return nullptr;
-      if (selector.Matches(container)) return exception;
-    }
+    if (NamesContainer(*exception, container)) return exception;
   }
   return nullptr;
-}
-
-// Returns true if `test` holds for any container of the object.
-bool HasContainer(const Value& object, absl::FunctionRef<bool(const Value&)> test) {
-  bool found = false;
-  VisitPodSpecsOf(object, [&](const Value& spec, const doc::Path& /*path*/) {
-    for (const std::string_view list : kListsOfContainers) {
-      const std::span<const Value> containers = doc::Items(spec, list);
-      found =
-          found || (base::CountWork(containers.size()) && std::ranges::any_of(containers, test));
-    }
-  });
-  return found;
 }
 
 // Returns the exception that exempts a container, or null if there is none.
@@ -151,15 +106,18 @@ class ContainerJudge {
                            absl::FunctionRef<ExceptionScopes(RequestContext&)> grant,
                            std::string_view rejudged) {
     ContainerDecision real = Record(evaluate_(context_, nullptr));
-    const bool is_update = request_.object.is_map() && request_.old_object.is_map();
-    if (is_update || FailsOrErrs(real.outcome)) named_ = exceptions();
+    if (!request_.object.is_map() || !request_.old_object.is_map()) {
+      if (!FailsOrErrs(real.outcome)) return real;
+      granted_ = CallWithRequest(request_, grant);
+      return granted_.empty() ? real : Exempt(real, request_);
+    }
+    named_ = exceptions();
     std::erase_if(named_, [this](const ExceptionScope* one) { return !one->Covers(request_); });
     const auto is_named = [&](const Value& one) { return FirstThatNames(named_, one) != nullptr; };
     const bool may_exempt = !named_.empty() && (HasContainer(request_.object, is_named) ||
                                                 HasContainer(request_.old_object, is_named));
     if (!may_exempt && rejudged.empty()) return real;
     granted_ = CallWithRequest(request_, grant);
-    if (!is_update) return Exempt(real, request_);
     ContainerDecision out =
         FailsOrErrs(real.outcome) ? ExemptUpdate(real) : RecheckToleratedUpdate(real);
     if (out.outcome == Outcome::kFail) return out;
@@ -299,7 +257,7 @@ class ContainerJudge {
   RequestContext& context_;
   const match::AdmissionRequest& request_;
   RuleEvaluator evaluate_;
-  ExceptionScopes named_;    // the exceptions that cover the request's namespace
+  ExceptionScopes named_;    // the exceptions that may name a container of an update
   ExceptionScopes granted_;  // the exceptions whose conditions hold for the request
   std::size_t evaluations_ = 0;
 };
