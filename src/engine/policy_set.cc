@@ -141,7 +141,7 @@ void Index::Find(const match::AdmissionRequest& request, base::ArenaVector<std::
     add(kind->second);
   }
   const auto begin = out.begin() + static_cast<std::ptrdiff_t>(start);
-  std::sort(begin, out.end());
+  if (!std::is_sorted(begin, out.end())) std::sort(begin, out.end());
   out.erase(std::unique(begin, out.end()), out.end());
 }
 

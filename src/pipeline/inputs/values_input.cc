@@ -177,7 +177,8 @@ base::Result<engine::ManifestResult> ValuesInput::Evaluate(
     const engine::Snapshot& snapshot, const input::Document& document, const Value& old_object,
     base::Arena& arena, engine::ManifestOptions options, bool own_operations) const {
   options.facts.served_by = ResourceOf(document);
-  if (own_operations) {
+  // The engine asks for the operation of every policy, even in a trial that runs only one of them.
+  if (own_operations && (!values_.policies.empty() || values_.globals.contains(kOperation))) {
     options.operation_of = [&](const policy::PolicyInfo& policy) {
       return OperationOf(policy.name, document.name(), options.facts.operation);
     };
