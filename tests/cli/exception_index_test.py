@@ -308,16 +308,6 @@ class Examples(Scenario):
         self.write("exceptions.yaml", *self.others, expired)
         self.cli(APPLY, 1, "not exempted by trusted/old: expired at", "not exempted by 5 exceptions that do not match")
 
-    def test_only_verbose_output_names_many_container_exceptions_for_other_objects(self):
-        containers = [{"name": "app", "image": "app:1"}, {"name": "proxy", "image": "proxy:latest"}]
-        self.write("objects.yaml", placed("shop", pod(containers=containers)))
-        others = [for_container(cel_exception(f"e{n}", NO_LATEST, f"request.name == 'e{n}'"), "shop") for n in range(4)]
-        self.write("exceptions.yaml", *others[:3])
-        self.cli(APPLY, 1, "not exempted by trusted/e2")
-        self.write("exceptions.yaml", *others)
-        self.cli(APPLY, 1, absent="not exempted by")
-        self.cli(APPLY + " -v", 1, "not exempted by trusted/e3")
-
     def test_a_warning_says_how_to_see_the_reason(self):
         self.write("exceptions.yaml", *self.others)
         self.write("objects.yaml", *(placed(f"team-{n}", pod(image="app:latest")) for n in range(4)))

@@ -202,12 +202,11 @@ ExceptionNumbers ExceptionIndex::Find(IndexedValues values, const RequestContext
 
 ExceptionNumbers ExceptionIndex::FindExplained(const IndexedValues& values, std::int64_t now_ns,
                                                RequestContext& context) const {
-  if (tables_ != nullptr && tables_->used[kRepositoryField] && !context.lists_all_exceptions) {
-    // An explanation also says that a container has another image than its exception names.
-    ExceptionNumbers matching = tables_->Find(values, /*by_repository=*/false, context);
-    ExceptionNumbers covering = tables_->Find({}, /*by_repository=*/false, context);
-    return covering.size() - matching.size() <= kMostUnmatchedExceptions ? covering : matching;
-  }
+  // A report explains every exception for containers in the namespace, also one for another image.
+  // A denial shows no such reasons, and is explained only to name its fields.
+  if (tables_ != nullptr && tables_->used[kRepositoryField] &&
+      context.purpose != Purpose::kAdmission)
+    return tables_->Find({}, /*by_repository=*/false, context);
   ExceptionNumbers out = Find(values, context);
   if (CountUnlisted(out) == 0) return out;
   for (const auto& [expires_at_ns, number] : tables_->by_expiry) {
