@@ -327,12 +327,29 @@ transport::HttpAnswer Reviewer::Conclude(const Attempt::Inputs& inputs, const At
   const auto enforces = [&](const policy::PolicyInfo& policy) {
     return Enforces(inputs.generation, policy);
   };
+  // The tenant's policies that a busy worker has left out share one line of the log. A tenant with
+  // many policies could otherwise occupy the event loop and the log.
+  const policy::PolicyInfo* first_busy = nullptr;
+  std::size_t other_busy = 0;
   for (const Review::Undecided& item : inputs.review.undecided) {
-    const std::string_view why = ReportUndecided(*item.policy, item.why, reply, traceparent);
     if (enforces(*item.policy) && !attempt.ResponseExplains(item) &&
         lookup::WithholdsVerdict(*item.policy, reply.answer,
                                  caller_fails_closed || state_.ignores_failures))
-      return NoVerdict(item.reason, why);
+      return NoVerdict(item.reason, ReportUndecided(*item.policy, item.why, reply, traceparent));
+    if (item.policy->ns.empty() || item.why != kWorkersAreBusy) {
+      ReportUndecided(*item.policy, item.why, reply, traceparent);
+    } else if (first_busy == nullptr) {
+      first_busy = item.policy;
+    } else {
+      ++other_busy;
+    }
+  }
+  if (first_busy != nullptr) {
+    std::string why(kWorkersAreBusy);
+    if (other_busy != 0)
+      why +=
+          "; further policies of the namespace that were left out: " + std::to_string(other_busy);
+    ReportUndecided(*first_busy, why, reply, traceparent);
   }
   const lookup::Unanswered* cause =
       lookup::OnlyReason(attempt.unanswered(), reply.answer, enforces);

@@ -209,6 +209,14 @@ class Queues(Served):
         answer = self.ask(LARGE_AND_SLOW + "!", IGNORES, "6s")
         self.assertRegex(answer, "^denied.*wide says no")
 
+    def test_the_policies_of_a_busy_tenant_share_one_line_of_the_log(self):
+        lenient = [validating(f"lenient-{i}", HUNGRY, "default", **IGNORE) for i in range(20)]
+        self.serve([endless("default"), *lenient], *SMALL)
+        self.hold_the_worker_of_tenants()
+        self.assertEqual(self.ask("x" * len(LARGE_AND_SLOW), FAILS, "6s"), "allowed")
+        summary = f"{self.BUSY}; further policies of the namespace that were left out: 19"
+        self.assertTrue(wait_for(lambda: summary in self.server.log()), self.server.log())
+
     def test_connections_over_the_limit_are_closed(self):
         self.serve([GUARD], "--max-connections=2")
         # The connection of the readiness probe counts for a moment longer.
