@@ -104,12 +104,15 @@ def measure(scene: str, options: argparse.Namespace) -> bool:
     costly, arguments = SCENES[scene]
     no_latest = ["object.spec.containers.all(c, !c.image.endsWith(':latest'))"]
     policies = [*costly, cel_policy("wide", None, no_latest), cel_policy("ordinary", "other", [UNIQUE])]
-    (work / "tenants.yaml").write_text("\n---\n".join(map(json.dumps, policies)))
+    # The server reads its policies again after each write in their folder, so its log must lie elsewhere.
+    file = work / "tenants" / "policies.yaml"
+    file.parent.mkdir(exist_ok=True)
+    file.write_text("\n---\n".join(map(json.dumps, policies)))
     write_review(work / "other.json", "other", 2)
     write_review(work / "shop.json", "shop", arguments)
     idle, beside, refused = [], [], 0
     for _ in range(options.rounds):
-        with bench_serve.serving(work, work / "tenants.yaml") as (port, server, _start):
+        with bench_serve.serving(work, file) as (port, server, _start):
             alone = bench_serve.load(work, port, bench_serve.OURS, server.pid, 1, 5, bodies="shop.json")
             idle.append(probe(work, port, server.pid, options.seconds)[0])
             target = f"{bench_serve.OURS}?timeout=10s"

@@ -210,10 +210,10 @@ class Queues(Served):
         self.assertRegex(answer, "^denied.*wide says no")
 
     def test_the_policies_of_a_busy_tenant_share_one_line_of_the_log(self):
-        lenient = [validating(f"lenient-{i}", HUNGRY, "default", **IGNORE) for i in range(20)]
-        self.serve([endless("default"), *lenient], *SMALL)
-        self.hold_the_worker_of_tenants()
-        self.assertEqual(self.ask("x" * len(LARGE_AND_SLOW), FAILS, "6s"), "allowed")
+        policies = [endless("default", f"endless-{i}") for i in range(20)]
+        self.serve([policy | {"spec": policy["spec"] | IGNORE} for policy in policies], *SMALL)
+        for _ in range(70):  # 64 may wait
+            send(self.connect(), LARGE_AND_SLOW[:30_000])
         summary = f"{self.BUSY}; further policies of the namespace that were left out: 19"
         self.assertTrue(wait_for(lambda: summary in self.server.log()), self.server.log())
 
