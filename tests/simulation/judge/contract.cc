@@ -92,6 +92,16 @@ bool Contract::HasPredecessorsObject(const Value& trigger, std::uint64_t time) c
   });
 }
 
+bool Contract::AgreesWithReplacedRule(const Value& object, const Wish& wish,
+                                      const Moment& moment) const {
+  const std::uint64_t before = std::max(moment.from, kFewSeconds) - kFewSeconds;
+  const Rule* old = past_.Between(before, before).front().RuleOf(object);
+  if (old == nullptr) return false;
+  const Wish then{old, wish.trigger, Evaluate(*old, wish.trigger, "", moment.objects)};
+  const Wanted* wanted = then.Find(object);
+  return wanted != nullptr && Fits(wanted->content, FieldsOf(object));
+}
+
 // The controllers adopt a copy or a restored object once a rule wants it. They adopt one of
 // Kyverno's once it also agrees with that rule, unless it is access.
 Adoption Contract::AdoptionOf(const Value& object, std::uint64_t time) const {
@@ -114,7 +124,10 @@ Adoption Contract::AdoptionOf(const Value& object, std::uint64_t time) const {
       const Wanted* wanted = wish.Find(object);
       if (wanted == nullptr) continue;
       const bool is_known = past_.IsRequesterKnown(wish);
-      if (must_agree && is_known && !Fits(wanted->content, FieldsOf(object))) continue;
+      if (must_agree && is_known && !Fits(wanted->content, FieldsOf(object))) {
+        if (AgreesWithReplacedRule(object, wish, moment)) out = Adoption::kPerhaps;
+        continue;
+      }
       const std::uint64_t seen = std::max({moment.from, start, life.front()->time}) + kFewSeconds;
       if (is_known && seen < std::min(moment.to, time) && !past_.HasTrouble(seen, seen))
         return Adoption::kYes;
@@ -129,8 +142,10 @@ std::string_view Contract::WhoKeeps(const Value& object, const Moment& moment, s
   const bool is_access = SortOf(object) == Sort::kAccess;
   for (const Wish& wish : past_.WishesAt(moment)) {
     const bool is_holder = wish.Holds(object);
+    // A creationTimestamp has whole seconds.
+    const bool is_old = time > past_.CreationOf(wish.trigger).time + kOldNamesake + 1000;
     if (wish.outcome.fails && (is_holder || !is_access) && wish.CouldName(object) &&
-        MayKeep(wish, object))
+        MayKeep(wish, object) && (is_old || !IsOfPredecessor(object, wish.trigger)))
       return "a rule that could name it fails";
     if (wish.Find(object) == nullptr || !MayKeep(wish, object)) continue;
     if (is_holder) return "it is wanted";
@@ -138,9 +153,7 @@ std::string_view Contract::WhoKeeps(const Value& object, const Moment& moment, s
                           HasPredecessorsObject(wish.trigger, time)))
       continue;
     if (!IsOfPredecessor(object, wish.trigger)) return "it is wanted";
-    // A creationTimestamp has whole seconds.
-    if (time > past_.CreationOf(wish.trigger).time + kOldNamesake + 1000)
-      return "a new trigger of the old name is 30 seconds old";
+    if (is_old) return "a new trigger of the old name is 30 seconds old";
   }
   return "";
 }

@@ -59,6 +59,9 @@ class Contract {
 
  private:
   bool IsClone(const Value& object) const;
+  // Returns whether the object agrees with its rule as that was a few seconds before `moment`. The
+  // controllers may load an edit after they have seen a later change of the trigger.
+  bool AgreesWithReplacedRule(const Value& object, const Wish& wish, const Moment& moment) const;
   // Unlike IsBarred, this also counts an object of the trigger's predecessor that no rule wants.
   bool HasPredecessorsObject(const Value& trigger, std::uint64_t time) const;
   std::string_view WhoKeeps(const Value& object, const Moment& moment, std::uint64_t time,

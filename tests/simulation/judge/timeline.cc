@@ -126,6 +126,10 @@ bool Timeline::IsRequesterKnown(const Wish& wish) const {
   if (!wish.rule->ReadsRequester()) return true;
   const Write& request = *RequestFor(*wish.rule, wish.trigger);
   const auto has_recorded = [&](const Rule* rule) {
+    // A request that still waits passes from a removed rule only to one with the same `match`.
+    if (rule->name.empty() != wish.rule->name.empty() &&
+        HasTrouble(request.time, request.time + 1000, Trouble::Kind::kOutage))
+      return false;
     return rule->ReadsRequester() && rule->StartsOn(OperationOf(request)) &&
            RequestFor(*rule, wish.trigger) == &request &&
            (rule->fails_closed || !HasTrouble(request.time, request.time));

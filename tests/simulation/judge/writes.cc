@@ -79,6 +79,18 @@ class WriteJudge {
     return false;
   }
 
+  // Returns whether other triggers want the deleted object, and all their requesters are unknown.
+  bool LacksRequestersOfOthers() const {
+    bool is_wanted = false;
+    for (const Wish& wish : past_.WishesAt(past_.Between(write_.time, write_.time).back())) {
+      if (wish.Find(write_.before) == nullptr) continue;
+      if (UidOf(wish.trigger) == TriggerUidOf(write_.before) || past_.IsRequesterKnown(wish))
+        return false;
+      is_wanted = true;
+    }
+    return is_wanted;
+  }
+
   // Returns whether the trigger has matched since before the policy existed, and the rule has not
   // started for it: nobody has updated it since, or its request is unknown.
   bool IsOlder(const Wish& wish) const {
@@ -112,8 +124,9 @@ class WriteJudge {
 
   void CheckDeletion() {
     const Value& object = write_.before;
-    // Access does not wait for other triggers that cannot be listed.
-    const bool hears_others = contract_.SortOf(object) != Sort::kAccess || !HasBadCalls();
+    // Access does not wait for other triggers that cannot be listed, or that cannot answer.
+    const bool hears_others =
+        contract_.SortOf(object) != Sort::kAccess || !(HasBadCalls() || LacksRequestersOfOthers());
     Fate fate;
     for (const Moment& moment : past_.Between(Horizon(), write_.time)) {
       for (const std::uint64_t time :
