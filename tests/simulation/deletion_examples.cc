@@ -274,6 +274,16 @@ void APolicyThatIsDeletedJustBeforeARestartOfTheServerTakesItsAccess(PromiseClus
   all.ExpectFates(With(kAllStay, kAfterGrace, {&Fates::binding}));
 }
 
+void APolicyTakesItsObjectsAlthoughItsHistoryComesLate(PromiseCluster& c) {
+  EverySort all(c, {});
+  all.InOutage([&c] {
+    c.ExpireHistory();
+    c.RemovePolicy();
+    c.StallWatches(ResourceOfKind(c.kind().name).plural, kGracePeriod);
+  });
+  all.ExpectFates(kAfterDeletionOfPolicy);
+}
+
 void ARuleThatIsDeletedAfterARestartOfTheServerTakesItsObjects(PromiseCluster& c, bool orphans) {
   EverySort all(c, {});
   all.InOutage([&] {
@@ -541,6 +551,7 @@ void RunDeletionExamples() {
   Try<AScalingCountsAsAChangeOfTheTrigger>(ClusterWide().With({.kyverno_compat = true}));
   Try<ALabelOfTheNamespaceCountsAsAChangeOfTheTrigger>(ClusterWide());
   Try<TheTimeCountsAsAChangeOfTheTrigger>(ClusterWide());
+  Try<APolicyTakesItsObjectsAlthoughItsHistoryComesLate>(ClusterWide());
   Try<ADeletedRuleCountsLikeItsPolicy>(Classic());
   Try<APolicyThatIsDeletedInALongOutageLeavesEverything>(ClusterWide());
   Try<APolicyThatIsDeletedJustBeforeARestartOfTheServerTakesItsAccess>(ClusterWide());

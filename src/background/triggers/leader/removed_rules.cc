@@ -66,12 +66,13 @@ void RemovedRules::Reconcile(const std::string& id, const controllers::WorkQueue
     NoteRemoved(id);
     return done({});
   }
-  jobs_.Run([id, record](Environment& env) { return LastSettings(env.client, id, record); },
+  std::shared_ptr<std::int64_t>& start = removals_.at(id)->start;
+  if (start == nullptr) start = std::make_shared<std::int64_t>(record.version);
+  jobs_.Run([id, record,
+             start](Environment& env) { return LastSettings(env.client, id, record, *start); },
             [this, id, done, weak = std::weak_ptr(removals_.at(id))](
                 const base::Result<std::optional<RuleRecord>>& last) {
               constexpr std::uint64_t kSlowRetryMilliseconds = 60'000;
-              // A search of the history takes seconds, and can miss events on a busy API server.
-              constexpr unsigned kSearchesOfHistory = 3;
               if (weak.expired() || !records_.contains(id)) return done({});
               RuleRecord& removed = records_.at(id);
               if (last.ok() && !*last) {
@@ -86,10 +87,8 @@ void RemovedRules::Reconcile(const std::string& id, const controllers::WorkQueue
                 Removal& removal = *removals_.at(id);
                 if (std::exchange(removal.problem, last.error().message) != last.error().message)
                   env_.Fail(Controller::kGenerate, "the removed rule " + id, last.error());
-                const bool is_forgotten = last.error().code == base::ErrorCode::kInvalid;
-                const unsigned attempts =
-                    is_forgotten ? kSearchesOfHistory : Failures::kQuickAttempts;
-                if (++removal.errors < attempts || IsTransient(last.error())) return done({true});
+                const bool is_slow = ++removal.errors >= Failures::kQuickAttempts;
+                if (!is_slow || IsTransient(last.error())) return done({true});
                 if (last.error().code == base::ErrorCode::kForbidden)
                   return done({true, kSlowRetryMilliseconds});
                 // The rule's last version is unknown, and may have asked to keep the objects.

@@ -45,6 +45,8 @@ class RemovedRules {
   struct Removal {
     std::string problem;
     unsigned errors = 0;
+    // Where LastSettings begins its search. Only the job uses the value.
+    std::shared_ptr<std::int64_t> start;
   };
 
   void Reconcile(const std::string& id, const controllers::WorkQueue::Done& done);

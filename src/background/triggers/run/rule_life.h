@@ -7,6 +7,7 @@
 // `id` names the rule, as in "ClusterPolicy//defaults/add-quota", and `record` is what the leader
 // has stored about it. The functions block on the API server, so call them from a job.
 
+#include <cstdint>
 #include <optional>
 #include <string>
 
@@ -27,10 +28,13 @@ bool IsGoneNow(ClusterClient& client, const std::string& id, RuleRecord record);
 // Returns `record` with the settings that a removed rule had last, because a user may have told it
 // to keep its objects just before deleting it. Returns nullopt if the rule still exists.
 //
-// It fails with kInvalid if the API server has forgotten that version. It also fails if the
-// policy's CRD was deleted, because that must not delete the generated objects.
+// It fails if the API server has forgotten that version, or does not send it in time. It also fails
+// if the policy's CRD was deleted, because that must not delete the generated objects.
+//
+// The search of the history begins at the resourceVersion `start`, and sets that to the oldest one
+// which it has found, so that another attempt is quick.
 base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, const std::string& id,
-                                                     RuleRecord record);
+                                                     RuleRecord record, std::int64_t& start);
 
 // Returns true if the CRD of the rule's policy has been deleted. That happens when Kyverno is
 // uninstalled, and deletes all policies.
