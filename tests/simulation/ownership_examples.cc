@@ -256,6 +256,21 @@ void ANewTriggerOfAnOldNameInheritsNoData(PromiseCluster& c) {
   Expect(c.ValueOf(kPassword.Key()) != password);
 }
 
+// The reads for the old team are so slow that its claim is created after the new team.
+void ANewTriggerInheritsNoDataThatIsYoungerThanItself(PromiseCluster& c) {
+  c.Apply({.objects = {kClaim}, .triggers = {"Team"}});
+  c.HoldAnswers([] { return std::uint64_t{2000}; });
+  Expect(c.Create(kOldTeam.Json()).ok());
+  c.RunFor(500);
+  c.Delete(kOldTeam.Key());
+  Expect(c.Create(kNewTeam.Json()).ok());
+  Expect(c.RunUntil([&c] { return c.Has(kClaim.Key()); }));
+  const std::string first = c.Uid(kClaim.Key());
+  c.HoldAnswers({});
+  c.Rest();
+  Expect(c.Has(kClaim.Key()) && c.Uid(kClaim.Key()) != first);
+}
+
 void ANewTriggerInheritsWithinItsOwnNamespace(PromiseCluster& c) {
   c.Apply({{kClaim, kPassword}});
   c.AddTrigger("a");
@@ -310,6 +325,7 @@ void RunOwnershipExamples() {
       {{kTenantPolicy, kTenantGeneratingPolicy, kMutatingTenantPolicy, kTenantMutatingPolicy}});
   Try<ANamespacedPolicyReadsOnlyItsNamespace>(
       {{kTenantPolicy, kTenantGeneratingPolicy, kTenantMutatingPolicy}});
+  Try<ANewTriggerInheritsNoDataThatIsYoungerThanItself>(ClusterWide());
   Try<ANewTriggerOfAnOldNameInheritsNoData>(ClusterWide().Seeds(3));
   Try<ANewTriggerInheritsWithinItsOwnNamespace>(ClusterWide());
   Try<ANewTriggerGetsNoAccessWhileItsPredecessorsDataRemains>(ClusterWide(), /*must_stay=*/false);

@@ -270,14 +270,16 @@ base::Result<Predecessor> IsOfPredecessor(ClusterClient& client, const Catalog& 
                                           const ObjectNote& note, const ObjectRef& trigger,
                                           const Value& object) {
   const std::int64_t created = CreationOf(live).seconds;
-  // Two triggers that have existed together have different names.
-  if (!IsPossession(ref, live) || CreationOf(object).seconds < created ||
+  if (!IsPossession(ref, live) ||
       GenerateLabel(live, "trigger-uid") == MetadataField(object, "uid") ||
       (!note.is_original() && !CountsAsOriginal(*ref.resource, live)))
     return Predecessor::kNo;
   const std::string key = TriggerKeyOf(catalog, ref, live);
   const bool has_same_name = key == TriggerKeyOf(trigger);
-  if (!has_same_name && key != TriggerKeyOf({trigger.resource, trigger.ns, {}}))
+  // If the holder's name is unknown, a trigger that is older than the object has existed beside the
+  // holder, and so has another name.
+  if (!has_same_name && (key != TriggerKeyOf({trigger.resource, trigger.ns, {}}) ||
+                         CreationOf(object).seconds < created))
     return Predecessor::kNo;
   PC_ASSIGN(const bool is_restored, WasReinstalledSince(client, *trigger.resource, created));
   if (is_restored) return Predecessor::kNo;
