@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "background/triggers/model/timed_decisions.h"
-#include "background/triggers/run/rule_life.h"
 
 namespace portcullis::background {
 
@@ -66,10 +65,10 @@ void RemovedRules::Reconcile(const std::string& id, const controllers::WorkQueue
     NoteRemoved(id);
     return done({});
   }
-  std::shared_ptr<std::int64_t>& start = removals_.at(id)->start;
-  if (start == nullptr) start = std::make_shared<std::int64_t>(record.version);
+  std::shared_ptr<HistorySearch>& search = removals_.at(id)->search;
+  if (search == nullptr) search = std::make_shared<HistorySearch>(HistorySearch{record.version});
   jobs_.Run([id, record,
-             start](Environment& env) { return LastSettings(env.client, id, record, *start); },
+             search](Environment& env) { return LastSettings(env.client, id, record, *search); },
             [this, id, done, weak = std::weak_ptr(removals_.at(id))](
                 const base::Result<std::optional<RuleRecord>>& last) {
               constexpr std::uint64_t kSlowRetryMilliseconds = 60'000;

@@ -16,6 +16,7 @@
 #include "background/environment.h"
 #include "background/triggers/journal/backlog.h"
 #include "background/triggers/model/checkpoint.h"
+#include "background/triggers/run/rule_life.h"
 
 namespace portcullis::background {
 
@@ -45,8 +46,8 @@ class RemovedRules {
   struct Removal {
     std::string problem;
     unsigned errors = 0;
-    // Where LastSettings begins its search. Only the job uses the value.
-    std::shared_ptr<std::int64_t> start;
+    // Only the job uses the value.
+    std::shared_ptr<HistorySearch> search;
   };
 
   void Reconcile(const std::string& id, const controllers::WorkQueue::Done& done);

@@ -57,21 +57,20 @@ bool FollowsDirectly(const Value& policy, const RuleRecord& record) {
 // this bisects the resourceVersions, until the events from one of them show that last version.
 base::Result<void> ReadLastSettings(ClusterClient& client, const ObjectRef& ref,
                                     const Value& policy, const std::string& id, RuleRecord& record,
-                                    std::int64_t& start) {
+                                    HistorySearch& search) {
   if (!policy.is_null() && FollowsDirectly(policy, record)) return {};
   base::Arena arena;
   PC_ASSIGN(const Value list, client.Get(ref.resource->Path(ref.ns) + "?limit=1", arena));
-  std::int64_t too_old = 0;
   std::int64_t too_new = CreationOf(list).version;
-  for (std::int64_t from = std::max<std::int64_t>(start, 1); from > too_old;
-       from = std::midpoint(too_old, too_new)) {
+  for (std::int64_t from = std::max<std::int64_t>(search.start, 1); from > search.too_old;
+       from = std::midpoint(search.too_old, too_new)) {
     const auto events = client.History(ref, std::to_string(from), arena);
     if (!events.ok() && events.error().code != base::ErrorCode::kNotFound) return events.error();
     if (!events.ok()) {
-      too_old = from;
+      search.too_old = from;
       continue;
     }
-    start = too_new = from;
+    search.start = too_new = from;
     if (events->empty() || !LeadsTo(events->back(), policy)) continue;
     bool is_known = FollowsDirectly(MapAt(events->front(), "object"), record);
     for (const Value& event : *events) is_known |= ReadSettings(MapAt(event, "object"), id, record);
@@ -107,13 +106,13 @@ bool IsGoneNow(ClusterClient& client, const std::string& id, RuleRecord record) 
 }
 
 base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, const std::string& id,
-                                                     RuleRecord record, std::int64_t& start) {
+                                                     RuleRecord record, HistorySearch& search) {
   base::Arena arena;
   PC_ASSIGN(const ObjectRef ref, PolicyOf(client, id, record));
   PC_ASSIGN(const Value policy, client.Get(ref.Path(), arena));
   if (ReadSettings(policy, id, record)) return std::optional<RuleRecord>();
   if (schema::IsLabelValue(ref.name)) {
-    PC_TRY(ReadLastSettings(client, ref, policy, id, record, start));
+    PC_TRY(ReadLastSettings(client, ref, policy, id, record, search));
   } else {
     record.deletes = false;
   }

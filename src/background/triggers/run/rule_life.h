@@ -25,16 +25,22 @@ base::Result<Moment> WrittenAt(ClusterClient& client, const std::string& id,
 // false after an error, and for a policy from a file.
 bool IsGoneNow(ClusterClient& client, const std::string& id, RuleRecord record);
 
+// How far LastSettings has come with a policy's history, so that another attempt is quick. Both
+// members are resourceVersions.
+struct HistorySearch {
+  // The first version to try.
+  std::int64_t start = 0;
+  // The API server refuses a watch from this version.
+  std::int64_t too_old = 0;
+};
+
 // Returns `record` with the settings that a removed rule had last, because a user may have told it
 // to keep its objects just before deleting it. Returns nullopt if the rule still exists.
 //
 // It fails if the API server has forgotten that version, or does not send it in time. It also fails
 // if the policy's CRD was deleted, because that must not delete the generated objects.
-//
-// The search of the history begins at the resourceVersion `start`, and sets that to the oldest one
-// which it has found, so that another attempt is quick.
 base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, const std::string& id,
-                                                     RuleRecord record, std::int64_t& start);
+                                                     RuleRecord record, HistorySearch& search);
 
 // Returns true if the CRD of the rule's policy has been deleted. That happens when Kyverno is
 // uninstalled, and deletes all policies.
