@@ -59,6 +59,9 @@ Sort Contract::SortOf(const Value& object) const {
   const std::string_view kind = object.StringAt("kind");
   if (kind == "RoleBinding" || (kind == "Secret" && IsClone(object))) return Sort::kAccess;
   if (kind == "PersistentVolumeClaim" || !PasswordsOf(object).empty()) return Sort::kData;
+  // A rule that was just deleted can still create a password, which no wish shows.
+  if (HasAnnotation(object, "portcullis/random-keys") && WishesForSecret(past_, object).empty())
+    return Sort::kData;
   return kind == "Database" ? Sort::kCustomResource : Sort::kOther;
 }
 
