@@ -284,6 +284,17 @@ void APolicyTakesItsObjectsAlthoughItsHistoryComesLate(PromiseCluster& c) {
   all.ExpectFates(kAfterDeletionOfPolicy);
 }
 
+void TheSearchOfTheHistoryGoesOnAfterAnError(PromiseCluster& c) {
+  c.Apply({});
+  c.AddTrigger("a");
+  c.ExpireHistory();
+  c.Disturb({.errors = 20});
+  c.RemovePolicy();
+  c.Heal();
+  c.Rest();
+  Expect(!c.Has(kConfigMap.Key()));
+}
+
 void ARuleThatIsDeletedAfterARestartOfTheServerTakesItsObjects(PromiseCluster& c, bool orphans) {
   EverySort all(c, {});
   all.InOutage([&] {
@@ -552,6 +563,7 @@ void RunDeletionExamples() {
   Try<ALabelOfTheNamespaceCountsAsAChangeOfTheTrigger>(ClusterWide());
   Try<TheTimeCountsAsAChangeOfTheTrigger>(ClusterWide());
   Try<APolicyTakesItsObjectsAlthoughItsHistoryComesLate>(ClusterWide());
+  Try<TheSearchOfTheHistoryGoesOnAfterAnError>(ClusterWide().Seeds(10));
   Try<ADeletedRuleCountsLikeItsPolicy>(Classic());
   Try<APolicyThatIsDeletedInALongOutageLeavesEverything>(ClusterWide());
   Try<APolicyThatIsDeletedJustBeforeARestartOfTheServerTakesItsAccess>(ClusterWide());

@@ -62,8 +62,9 @@ base::Result<void> ReadLastSettings(ClusterClient& client, const ObjectRef& ref,
   base::Arena arena;
   PC_ASSIGN(const Value list, client.Get(ref.resource->Path(ref.ns) + "?limit=1", arena));
   std::int64_t too_new = CreationOf(list).version;
-  for (std::int64_t from = std::max<std::int64_t>(search.start, 1); from > search.too_old;
-       from = std::midpoint(search.too_old, too_new)) {
+  const auto middle = [&] { return std::midpoint(search.too_old, too_new); };
+  for (std::int64_t from = search.start > search.too_old ? search.start : middle();
+       from > search.too_old; from = middle()) {
     const auto events = client.History(ref, std::to_string(from), arena);
     if (!events.ok() && events.error().code != base::ErrorCode::kNotFound) return events.error();
     if (!events.ok()) {
