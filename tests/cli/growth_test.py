@@ -198,7 +198,7 @@ class Loading(Growth):
                 self.assertLess(replica.usage()[0], growth.REQUEST_MIB)
 
     def test_a_large_ordinary_policy_is_accepted(self):
-        fields = {f"a{i}": "{{ request.object.spec.labels.a%d }}" % i for i in range(700)}
+        fields = {f"a{i}": "{{ request.object.metadata.labels.a%d }}" % i for i in range(700)}
         limits = {"a": "1Gi"} | {f"b{i}": "$(<=./../a)" for i in range(300)}
         script = {"a": "\\$(" * 80_000, "b": "echo \\$(date) " * 1000}
         with self.replica(growth.HARMLESS) as replica:
