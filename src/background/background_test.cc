@@ -302,7 +302,7 @@ TEST_F(Background, CheckpointVersion1StaysReadable) {
   const std::string stored =
       R"({"version":1,"start":1,"rules":{"ClusterPolicy//p/r":{"apiVersion":"kyverno.io/v1",)"
       R"("uid":"u","since":{"time":2,"resourceVersion":3},"resourceVersion":4,"digest":5,)"
-      R"("matchDigest":6,"deletes":true,"listsObjects":true,"clonesList":false}},)"
+      R"("matchDigest":6,"deletes":true,"clonesList":false}},)"
       R"("handled":{"/api/v1/pods":{"time":7,"resourceVersion":8}}})";
   EXPECT_EQ(Checkpoint::Parse(stored)->ToJson(), stored);
   EXPECT_FALSE(Checkpoint::Parse(R"({"version":2})").ok());
