@@ -24,7 +24,7 @@ WORKFLOWS = ROOT / ".github/workflows"
 
 
 class Stages(unit.Case):
-    def run_ci(self, *parts, failing="none", status=0):
+    def run_ci(self, *parts, failing="none", status=0, corpus="given"):
         """.ci/run with a ./dev that only notes its arguments. Returns those of the stages, and the output."""
         for name in (".ci/run", "tests/harness/stages"):
             self.write(name, "")
@@ -37,7 +37,7 @@ class Stages(unit.Case):
             (self.directory / name).chmod(0o755)
         self.call("git", "init", "-q")
         output = self.call(
-            ".ci/run", *parts, status=status, env=os.environ | {"PORTCULLIS_CORPUS": "given", "KUBEBUILDER_ASSETS": ""}
+            ".ci/run", *parts, status=status, env=os.environ | {"PORTCULLIS_CORPUS": corpus, "KUBEBUILDER_ASSETS": ""}
         )
         return re.findall(r"^ran (\w.*)", output, re.M), output
 
@@ -54,6 +54,18 @@ class Stages(unit.Case):
         for failing in ("lint --quick", "e2e", "lint --tidy-only"):
             self.assertTrue(self.run_ci(failing=failing, status=1)[1].endswith("\n5 passed, 1 failed, 0 skipped\n"))
         self.assertIn("unknown part", self.run_ci("tset", status=2)[1])
+
+    def test_a_run_that_cannot_get_the_public_suites_says_so_and_fails(self):
+        ran, output = self.run_ci(corpus="", failing="suites", status=1)
+        self.assertEqual(ran, ["setup", "suites"])
+        self.assertIn("CI needs the public suites", output)
+        self.assertTrue(output.endswith("\n0 passed, 1 failed, 0 skipped\n"), output)
+
+    def test_a_failed_download_names_its_suite_and_leaves_no_directory(self):
+        without_network = os.environ | {"GIT_ALLOW_PROTOCOL": "file"}
+        output = self.call(ROOT / "tools/fetch_suites", "corpus", status=1, env=without_network)
+        self.assertIn("The public suite kyverno-cli cannot be downloaded", output)
+        self.assertEqual(list((self.directory / "corpus").iterdir()), [])
 
     def test_the_jobs_of_the_workflow_have_every_stage(self):
         jobs = yaml.safe_load((WORKFLOWS / "ci.yml").read_text())["jobs"]
