@@ -12,14 +12,13 @@ namespace {
 
 using doc::Value;
 
-// Adds advice to an error about an immutable field. The user must decide, because replacing the
-// object could destroy data, such as the volume of a claim.
-base::Error WithRemedy(base::Error error, bool changes_role) {
-  if (error.code == base::ErrorCode::kInvalid &&
-      (changes_role || error.message.find("immutable") != std::string::npos))
+// Adds advice to the error of an invalid update. The user must decide, because replacing the object
+// could destroy data, such as the volume of a claim.
+base::Error WithRemedy(base::Error error) {
+  if (error.code == base::ErrorCode::kInvalid)
     error.message +=
-        "; to keep the object, revert the change or turn synchronize off; or, if you can do "
-        "without its data, delete the object to have it generated again";
+        "; to keep the object, revert the change or turn synchronize off; or, if the field is "
+        "immutable and you can do without the data, delete the object to have it generated again";
   return error;
 }
 
@@ -98,7 +97,7 @@ base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& re
     if (is_invalid(tried) && !applies) tried = dry_run(merged);
     if (!tried.ok() && options.only_compares && !IsTransient(tried.error()))
       return Synchronized{true, live};
-    if (!tried.ok()) return WithRemedy(tried.error(), ChangesRole(ref, live, wanted));
+    if (!tried.ok()) return WithRemedy(tried.error());
     if (!differs(*tried)) return Synchronized{false, live};
   }
   if (options.only_compares) return Synchronized{true, live};
@@ -116,7 +115,7 @@ base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& re
   if (is_invalid(stored) && !applies)
     stored = writer.Update(ref, live, WithDigestUnlessPlanned(writer, merged, arena),
                            {.reason = options.reason}, arena);
-  if (!stored.ok()) return WithRemedy(stored.error(), ChangesRole(ref, live, wanted));
+  if (!stored.ok()) return WithRemedy(stored.error());
   writer.Wrote(write, *stored);
   return Synchronized{differs(*stored), *stored};
 }
