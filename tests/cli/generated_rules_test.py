@@ -436,6 +436,15 @@ class GeneratedRules(Scenario):
         owner = "{{request.object.metadata.ownerReferences[0].kind || ''}}"
         unowned = {"all": [{"key": owner, "operator": "NotEquals", "value": "ReplicaSet"}]}
         policies += [classic_check(preconditions=unowned), classic_images(preconditions=unowned)]
+        good = {"spec": {"containers": [{"image": "good*"}]}}
+        has_owner = {"metadata": {"ownerReferences": [{"kind": "ReplicaSet"}]}}
+        has_some_owner = {"metadata": {"^(ownerReferences)": [{"kind": "ReplicaSet"}]}}
+        for check in (
+            {"anyPattern": [has_owner, good]},
+            {"anyPattern": [has_some_owner, good]},
+            {"pattern": good | {"metadata": {"=(ownerReferences)": [{"kind": "ReplicaSet"}]}}},
+        ):
+            policies.append(classic("p", validate={"allowExistingViolations": False, **check}))
         for expression in (
             NOT_THE_CONTROLLER[0]["expression"],
             "dyn(object)['kind'] != 'Pod'",

@@ -15,6 +15,7 @@
 #include "doc/edit.h"
 #include "jmespath/jmespath.h"
 #include "model/policy.h"
+#include "pattern/anchor.h"
 #include "policy/kyverno/classic/match.h"
 #include "policy/kyverno/classic/policy_checks.h"
 #include "policy/kyverno/classic/request_conditions.h"
@@ -117,6 +118,21 @@ Reads ReadsOfQueries(const model::Rule& rule) {
   return out;
 }
 
+// Returns true if a pattern has the key `ownerReferences` at any depth, with or without an anchor.
+bool NamesOwners(const Value& part) {
+  if (part.is_list()) return std::ranges::any_of(part.as_list(), NamesOwners);
+  if (!part.is_map()) return false;
+  return std::ranges::any_of(part.as_map(), [](const doc::MapEntry& entry) {
+    return pattern::ReadAnchor(entry.key.as_string()).key == "ownerReferences" ||
+           NamesOwners(entry.value);
+  });
+}
+
+bool HasPatternForOwners(const model::Check& check) {
+  return NamesOwners(check.pattern.value) || NamesOwners(check.any_pattern.value) ||
+         std::ranges::any_of(check.loops, HasPatternForOwners);
+}
+
 RuleType TypeOfRule(const model::Rule& rule) {
   switch (rule.type) {
     case model::RuleType::kVerifyImages:
@@ -212,6 +228,7 @@ Reads ReadsOfRule(const Value& rule) {
                    .roles = !filter.roles.empty() || !filter.cluster_roles.empty()};
     }
   }
+  out.kind = out.kind || HasPatternForOwners(decoded.validate);
   // An assertion tree has its expressions in its keys, and can reach the whole request.
   if (decoded.validate.assertion) out.requester = out.old_object = true;
   return out;
