@@ -427,6 +427,9 @@ QUIET = {
         classic("p", "Namespace", preconditions=deny(TEAM, "Equals", "a")["deny"]["conditions"], generate=SYNCHRONIZED)
     ],
     "synchronized rules": [classic("p", "Namespace", generate=SYNCHRONIZED), generating()],
+    "a synchronized object in its trigger": [
+        classic("p", "Namespace", generate=SYNCHRONIZED | {"namespace": "{{ request.object.metadata.name }}"})
+    ],
     "two policies for one version": in_versions("v2", "v2"),
     "a pattern": [PINNED],
     "an access that Kyverno rewrites": [HOST_PID],

@@ -96,7 +96,7 @@
   policy: >-
     rule.generation.synchronize && (rule.family == 'cel' ? rule.generation.deletesSometimes || rule.kind == 'NamespacedGeneratingPolicy'
     : rule.fields.exists(f, f.path == 'generate/foreach' && f.item) || rule.reads.exists(r, r.at in ['generate/name', 'generate/namespace'] && r.whole &&
-    !(r.path in ['object/metadata/name', 'object/metadata/namespace', 'object/metadata/uid', 'request/name', 'request/namespace'])))
+    !(r.path in ['object/metadata/name', 'object/metadata/namespace', 'object/metadata/uid', 'request', 'request/name', 'request/namespace'])))
   request: m.?change.orValue('') == 'deleted' && m.request.role in ['trigger', 'namespace'] && m.request.operation == 'WRITE'
 - id: lookups-end-access
   about: A synchronized rule has a lookup, and generates RBAC objects
