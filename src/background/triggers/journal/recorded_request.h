@@ -64,9 +64,6 @@ std::string DescriptionOf(const match::AdmissionRequest& request);
 // Returns whether the request names the object itself, so that a read can confirm it. That includes
 // the subresource `ephemeralcontainers`, which every classic rule for Pods matches.
 bool IsAboutWholeObject(const match::AdmissionRequest& request);
-inline bool IsUpdateOfObject(const match::AdmissionRequest& request) {
-  return request.operation == match::Operation::kUpdate && request.sub_resource.empty();
-}
 bool IsAboutNamespace(const match::AdmissionRequest& request);
 // Returns true for a dry run, an update that changes nothing, and a repeated deletion.
 bool HasNoEffect(const match::AdmissionRequest& request);
