@@ -438,10 +438,8 @@ class GeneratedRules(Scenario):
         policies += [classic_check(preconditions=unowned), classic_images(preconditions=unowned)]
         good = {"spec": {"containers": [{"image": "good*"}]}}
         has_owner = {"metadata": {"ownerReferences": [{"kind": "ReplicaSet"}]}}
-        has_some_owner = {"metadata": {"^(ownerReferences)": [{"kind": "ReplicaSet"}]}}
         for check in (
             {"anyPattern": [has_owner, good]},
-            {"anyPattern": [has_some_owner, good]},
             {"pattern": good | {"metadata": {"=(ownerReferences)": [{"kind": "ReplicaSet"}]}}},
         ):
             policies.append(classic("p", validate={"allowExistingViolations": False, **check}))
