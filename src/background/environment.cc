@@ -31,7 +31,7 @@ void ThreadPool::Stop() {
 }
 
 void ThreadPool::Work() {
-  base::LowerThreadPriority();
+  base::LowerThreadPriority(/*nice_steps=*/5);
   for (;;) {
     std::unique_lock lock(mutex_);
     ++idle_;

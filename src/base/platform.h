@@ -39,8 +39,9 @@ void ReturnLargeBlocksOnFree();
 
 // Returns the number of processors that the process may run on, which is at least 1.
 std::size_t AllowedProcessors();
-// Gives the calling thread a lower scheduling priority than the process's other threads.
-void LowerThreadPriority();
+// Gives the calling thread a lower scheduling priority than the process's other threads. On
+// Linux, its nice value rises by `nice_steps`.
+void LowerThreadPriority(int nice_steps);
 
 // Returns a random number from the system, or nullopt if it has no entropy yet. It never blocks.
 std::optional<std::uint64_t> RandomSeed();

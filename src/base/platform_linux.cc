@@ -68,7 +68,7 @@ std::size_t AllowedProcessors() {
   return static_cast<std::size_t>(CPU_COUNT(&allowed));
 }
 
-void LowerThreadPriority() {
+void LowerThreadPriority(int nice_steps) {
   // The argument of sched_setattr(2), which glibc does not declare.
   struct Attributes {
     std::uint32_t size = sizeof(Attributes);
@@ -84,8 +84,8 @@ void LowerThreadPriority() {
   // Linux 6.12, a thread that asks for long time slices also gives way at once to one that wakes
   // up.
   constexpr std::uint64_t kLongestSliceNanoseconds = 100'000'000;
-  const Attributes lower{.nice = ::getpriority(PRIO_PROCESS, static_cast<id_t>(::gettid())) + 5,
-                         .runtime = kLongestSliceNanoseconds};
+  const int nice = ::getpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()));
+  const Attributes lower{.nice = nice + nice_steps, .runtime = kLongestSliceNanoseconds};
   ::syscall(SYS_sched_setattr, 0, &lower, 0);
 }
 

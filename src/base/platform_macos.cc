@@ -78,7 +78,9 @@ std::size_t AllowedProcessors() {
   return static_cast<std::size_t>(std::max(1L, ::sysconf(_SC_NPROCESSORS_ONLN)));
 }
 
-void LowerThreadPriority() { ::pthread_set_qos_class_self_np(QOS_CLASS_UTILITY, 0); }
+void LowerThreadPriority(int /*nice_steps*/) {
+  ::pthread_set_qos_class_self_np(QOS_CLASS_UTILITY, 0);
+}
 
 std::optional<std::uint64_t> RandomSeed() {
   std::uint64_t seed = 0;

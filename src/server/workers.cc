@@ -63,7 +63,9 @@ Workers::Workers(ServerState& state) : state_(state) {
   const auto start = [this](Tier tier, bool is_low_priority, std::size_t count) {
     for (std::size_t i = 0; i < count; ++i) {
       threads_.emplace_back([=, this, thread = state_.budgets.loops + threads_.size()] {
-        if (is_low_priority) base::LowerThreadPriority();
+        // The two workers of low priority can occupy both processors of a small replica. With a
+        // tenth of an event loop's share, they still delay no other namespace's request.
+        if (is_low_priority) base::LowerThreadPriority(/*nice_steps=*/10);
         Work(LaneOf(tier, is_low_priority), thread);
       });
     }
