@@ -1,16 +1,24 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(portcullis VERSION 0.10.0 LANGUAGES C CXX)
 
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(FATAL_ERROR "Portcullis needs GCC 16, but ${CMAKE_CXX_COMPILER} is ${CMAKE_CXX_COMPILER_VERSION}. See docs/install.md.")
+endif()
 if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
   set(CMAKE_BUILD_TYPE Release CACHE STRING "Build type" FORCE)
 endif()
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # the project has none, and a scan reads each file twice
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 # Everything ends in one executable: calls inside a library need not be replaceable.
 if(NOT APPLE)
   add_compile_options(-fno-semantic-interposition)
+endif()
+# A libstdc++ that was built for an old glibc, as conda-forge's is, measures timed waits on the wall clock, which can jump.
+if(LINUX)
+  add_compile_definitions(_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1)
 endif()
 # Other processors than x86-64 join a product and a sum with one rounding where the compiler may, and
 # have an unsigned `char`. Answers must not depend on the machine.

@@ -39,7 +39,7 @@ def prepare(work, sets):
         "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", work / "tls.key", "-out", work / "tls.crt")
     for source, program in ((ROOT / "bench/echo_server.cc", work / "echo"), (ROOT / "bench/load.cc", work / "load")):
         if not program.exists() or program.stat().st_mtime < source.stat().st_mtime:
-            run("g++", "-O2", "-std=c++20", source, "-o", program, "-lssl", "-lcrypto")
+            run("g++", "-O2", "-std=c++23", source, "-o", program, "-lssl", "-lcrypto")
     run(sys.executable, ROOT / "bench/gen_resources.py", "--count", 200, "--good", "--reviews", "--out", work / "reviews.jsonl")
     run(sys.executable, ROOT / "bench/gen_resources.py", "--count", 40, "--reviews", "--out", work / "some-bad.jsonl")
     for _, _, made in sets:

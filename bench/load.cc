@@ -1,7 +1,7 @@
 // Sends requests to the admission webhook at a rate of its own (open loop), or as fast as answers
 // come (closed loop).
 //
-//   g++ -O2 -std=c++20 bench/load.cc -o load -lssl -lcrypto
+//   g++ -O2 -std=c++23 bench/load.cc -o load -lssl -lcrypto
 //   load PORT PATH BODIES.jsonl CONNECTIONS RATE COUNT [PID] [EVERY]
 //
 // RATE is in requests per second; 0: closed loop. Latency counts from the moment at which a request

@@ -49,7 +49,7 @@ endwhile()
 add_library(portcullis_library STATIC ${objects})
 add_dependencies(portcullis_library pc_embed)
 set_target_properties(portcullis_library PROPERTIES OUTPUT_NAME portcullis EXPORT_NAME portcullis LINKER_LANGUAGE CXX)
-target_compile_features(portcullis_library INTERFACE cxx_std_20)
+target_compile_features(portcullis_library INTERFACE cxx_std_23)
 target_link_libraries(portcullis_library INTERFACE Threads::Threads $<INSTALL_INTERFACE:PkgConfig::PortcullisDependencies>)
 
 set(package_dir ${CMAKE_INSTALL_LIBDIR}/cmake/Portcullis)

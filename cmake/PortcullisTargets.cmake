@@ -8,16 +8,11 @@ target_compile_options(pc_warnings INTERFACE
 if(PORTCULLIS_WERROR)
   target_compile_options(pc_warnings INTERFACE -Werror)
 endif()
+# Debian 12's Abseil includes <ciso646>, and that header has a #warning.
+target_compile_options(pc_warnings INTERFACE -Wno-cpp)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  # -Wrestrict of g++ 12 reports std::string concatenation (GCC bug 105651).
-  target_compile_options(pc_warnings INTERFACE -Wno-restrict)
-  if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
-    # It reports any function that takes a temporary, such as a key, and returns a reference to something else.
-    target_compile_options(pc_warnings INTERFACE -Wno-dangling-reference)
-  endif()
-else()
-  # std::stable_sort of libstdc++ 12 uses a function that the library itself deprecates.
-  target_compile_options(pc_warnings INTERFACE -Wno-deprecated-declarations)
+  # It reports any function that takes a temporary, such as a key, and returns a reference to something else.
+  target_compile_options(pc_warnings INTERFACE -Wno-dangling-reference)
 endif()
 
 # A unity build sees a whole library as one text. Names that a function hides there are names of other
@@ -66,7 +61,7 @@ function(pc_precompiled_header kind)
     set(header ${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/pch_${kind}.dir/cmake_pch.hxx)
     set(includes $<TARGET_PROPERTY:pch_${kind},INCLUDE_DIRECTORIES>)
     add_custom_command(OUTPUT ${header}.gch.sum DEPFILE ${header}.sum.d COMMAND_EXPAND_LISTS VERBATIM
-      COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -w -E -P -dD "$<$<BOOL:${includes}>:-I$<JOIN:${includes},;-I>>"
+      COMMAND ${CMAKE_CXX_COMPILER} -std=c++23 -w -E -P -dD "$<$<BOOL:${includes}>:-I$<JOIN:${includes},;-I>>"
               -MD -MF ${header}.sum.d -MQ ${header}.gch.sum -o ${header}.gch.sum ${header})
     target_sources(pch_${kind} PRIVATE ${header}.gch.sum)
   endif()

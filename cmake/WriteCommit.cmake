@@ -1,6 +1,6 @@
 # Writes the source file that tells `portcullis version` the commit: cmake -DSOURCE=DIR -DOUTPUT=FILE -P WriteCommit.cmake
 # It runs in every build, and leaves the file alone unless the commit has changed.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 # `git archive` puts the commit here (.gitattributes).
 set(commit "$Format:%H$")

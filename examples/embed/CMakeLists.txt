@@ -1,6 +1,6 @@
 # Builds the example against an installed Portcullis:
 #   cmake -B build -DCMAKE_PREFIX_PATH=PREFIX && cmake --build build
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(embed_example LANGUAGES CXX)
 
 find_package(Portcullis 0.1 REQUIRED)

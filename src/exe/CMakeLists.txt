@@ -15,6 +15,11 @@ function(pc_link_as_executable target)
   endif()
   if(PORTCULLIS_STATIC)
     target_link_options(${target} PRIVATE -static-pie -Wl,-z,relro,-z,now -Wl,--gc-sections -Wl,--wrap=pthread_create)
+    # A libstdc++ that was built for an old glibc refers to these weakly. Unless the linker is asked for them, they stay null.
+    set(functions cond_broadcast cond_destroy cond_signal cond_wait create detach getspecific join key_create key_delete
+                  mutex_lock mutex_unlock once rwlock_rdlock rwlock_unlock rwlock_wrlock setspecific sigmask)
+    list(TRANSFORM functions PREPEND LINKER:--undefined=pthread_)
+    target_link_options(${target} PRIVATE ${functions} LINKER:--undefined=sched_yield)
     set(file $<TARGET_FILE:${target}>)
     add_custom_command(TARGET ${target} POST_BUILD VERBATIM
       COMMAND ${CMAKE_OBJCOPY} --only-keep-debug ${file} ${file}.debug
@@ -29,6 +34,7 @@ target_link_libraries(portcullis PRIVATE pc_cli pc_warnings)
 pc_link_fastest_first(portcullis)
 if(PORTCULLIS_STATIC)
   include(StaticLibc)
+  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/gcc-version CONTENT "${CMAKE_CXX_COMPILER_VERSION}\n")  # for package/make
   # The table of relocations stays resident after the start. Packing it saves a megabyte, but the
   # linker and the C library must both support that.
   include(CheckCXXSymbolExists)

@@ -36,6 +36,14 @@ class Crashes(Scenario):
         command = re.search(r"(?m)^(.*\| addr2line .*) \S+$", manual)[1]
         return self.call("sh", "-c", command + ' "$0"', symbols)
 
+    def test_no_thread_function_of_a_static_executable_is_null(self):
+        symbols = pathlib.Path(f"{BINARY}.debug")
+        if not symbols.exists():
+            self.skipTest("the executable is not static")
+        library = self.call("c++", "-print-file-name=libstdc++.a").strip()
+        weak = set(re.findall(r" w ((?:pthread|sched)_\w+)", self.call("nm", library)))
+        self.assertEqual(weak - set(self.call("nm", "--defined-only", "-j", symbols).split()), set())
+
     def signal_during_evaluation(self, number, prefix=()):
         """Returns the status and the log of the executable, which spends its time in one policy."""
         loops = "lists.range(200).all(a, lists.range(200).all(b, a + b >= 0))"

@@ -369,9 +369,8 @@ void RunCase(const Value& test, Reporter& reporter, Totals& totals, Counts& coun
     reporter.Pass(name);
     ++counts.passed;
   } else {
-    const std::vector<Mismatch> mismatches =
-        problem.empty() ? MismatchesOf(expected, actual, arena)
-                        : std::vector<Mismatch>{{expected.Text(), problem}};
+    std::vector<Mismatch> mismatches{{expected.Text(), problem}};
+    if (problem.empty()) mismatches = MismatchesOf(expected, actual, arena);
     reporter.Fail(name, mismatches, test);
     ++counts.failed;
   }

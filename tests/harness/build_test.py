@@ -6,7 +6,7 @@ import re
 import unit
 from tally import ROOT
 
-PROJECT = f"""cmake_minimum_required(VERSION 3.25)
+PROJECT = f"""cmake_minimum_required(VERSION 4.4)
 project(a CXX)
 set(PORTCULLIS_UNITY ON)
 include("{ROOT}/cmake/PortcullisUnity.cmake")
@@ -52,7 +52,7 @@ class Build(unit.Case):
     def test_the_key_of_a_precompiled_header_is_made_once_in_a_path_with_a_space(self):
         self.write(
             "my work/CMakeLists.txt",
-            "cmake_minimum_required(VERSION 3.25)\nproject(a CXX)\nset(PORTCULLIS_PCH ON)\n"
+            "cmake_minimum_required(VERSION 4.4)\nproject(a CXX)\nset(PORTCULLIS_PCH ON)\n"
             f'set(CMAKE_MODULE_PATH "{ROOT}/cmake")\ninclude(PortcullisTargets)\n',
         )
         self.call("cmake", "-GNinja", "-Smy work", "-Bmy work/build", "-DCMAKE_CXX_COMPILER=g++")

@@ -22,7 +22,7 @@ class Lint(unit.Case):
         self.cache = self.directory / "build/cache"
         for name in (".clang-tidy", ".clang-format", ".gitignore", "pyproject.toml"):
             shutil.copy(ROOT / name, self.directory)
-        self.write("CMakeLists.txt", "cmake_minimum_required(VERSION 3.25)\nproject(a CXX)\nadd_library(a a.cc)\n")
+        self.write("CMakeLists.txt", "cmake_minimum_required(VERSION 4.4)\nproject(a CXX)\nadd_library(a a.cc)\n")
         self.write("a.cc", "")
         self.write(
             "CMakePresets.json",
