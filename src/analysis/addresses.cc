@@ -55,7 +55,7 @@ std::string_view NamePattern::FieldIn(std::string_view name, std::string_view fi
   bool is_found = false;
   for (const Piece& piece : pieces_) {
     if (!piece.path.empty() && (piece.path != path || std::exchange(is_found, true))) return {};
-    if (piece.text.find('*') != std::string::npos) return {};
+    if (piece.text.contains('*')) return {};
     (is_found ? after : before) += piece.text;
   }
   if (!is_found || !name.starts_with(before) || !name.substr(before.size()).ends_with(after))

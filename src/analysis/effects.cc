@@ -102,8 +102,8 @@ Repetition RepetitionOf(const Rule& rule) {
   // Writing a constant gives the same result each time, even if a condition reads that field.
   const bool feeds_back = std::ranges::any_of(rule.writes, is_read);
   const bool is_settled = std::ranges::all_of(rule.writes, [&](const Write& write) {
-    return write.op == "merge" && (!feeds_back || (write.value.has_value() &&
-                                                   write.path.find(kAnyStep) == std::string::npos));
+    return write.op == "merge" &&
+           (!feeds_back || (write.value.has_value() && !write.path.contains(kAnyStep)));
   });
   return is_settled && !rule.IsRandom() && !rule.ReadsClock() ? Repetition::kNever
                                                               : Repetition::kUnknown;

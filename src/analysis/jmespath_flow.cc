@@ -168,8 +168,7 @@ bool AddFieldSteps(const jmespath::syntax::Node& node, std::vector<std::string>&
 NamePattern PatternOfPiece(const variables::Piece& piece) {
   // A `$( )` reference is replaced before the variables are.
   if (piece.hole.empty())
-    return piece.text.find("$(") == std::string::npos ? NamePattern::Text(piece.text)
-                                                      : NamePattern();
+    return piece.text.contains("$(") ? NamePattern() : NamePattern::Text(piece.text);
   const std::vector<variables::Piece>& inner = piece.hole.front().pieces;
   if (inner.size() != 1 || !inner.front().hole.empty()) return {};
   const auto tree = jmespath::syntax::Parse(inner.front().text);

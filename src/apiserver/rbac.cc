@@ -14,12 +14,8 @@ namespace {
 using provider::AuthorizationDecision;
 using provider::AuthorizationRequest;
 
-bool Has(const std::vector<std::string>& list, std::string_view item) {
-  return std::find(list.begin(), list.end(), item) != list.end();
-}
-
 bool HasOrAny(const std::vector<std::string>& list, std::string_view item) {
-  return Has(list, "*") || Has(list, item);
+  return std::ranges::contains(list, "*") || std::ranges::contains(list, item);
 }
 
 bool CoversPath(const std::vector<std::string>& paths, std::string_view path) {
@@ -36,10 +32,10 @@ bool RuleCovers(const RbacRule& rule, const AuthorizationRequest& request) {
   if (!HasOrAny(rule.groups, request.api_group)) return false;
   std::string resource = request.resource;
   if (!request.subresource.empty()) resource += "/" + request.subresource;
-  const bool covered =
-      HasOrAny(rule.resources, resource) ||
-      (!request.subresource.empty() && Has(rule.resources, "*/" + request.subresource));
-  return covered && (rule.names.empty() || Has(rule.names, request.name));
+  const bool covered = HasOrAny(rule.resources, resource) ||
+                       (!request.subresource.empty() &&
+                        std::ranges::contains(rule.resources, "*/" + request.subresource));
+  return covered && (rule.names.empty() || std::ranges::contains(rule.names, request.name));
 }
 
 template <typename Groups>
@@ -205,7 +201,7 @@ bool RbacAuthorizer::IsReplaced(const RbacBinding& builtin) const {
 
 AuthorizationDecision RbacAuthorizer::Authorize(const AuthorizationRequest& request) const {
   AuthorizationDecision out;
-  if (Has(request.user.groups, "system:masters")) {
+  if (std::ranges::contains(request.user.groups, "system:masters")) {
     out.answer = AuthorizationDecision::Answer::kAllow;
     return out;
   }
@@ -219,7 +215,7 @@ AuthorizationDecision RbacAuthorizer::Authorize(const AuthorizationRequest& requ
     const RbacRole* role = FindRole(binding);
     if (role == nullptr) {
       std::string error = MissingRole(binding);
-      if (!Has(errors, error)) errors.push_back(std::move(error));
+      if (!std::ranges::contains(errors, error)) errors.push_back(std::move(error));
       return false;
     }
     if (!Covers(*role, request, 0)) return false;

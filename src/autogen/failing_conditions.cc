@@ -18,7 +18,7 @@ namespace {
 using PresentFields = std::set<std::string, std::less<>>;
 
 bool IsOneOf(std::string_view name, std::initializer_list<std::string_view> names) {
-  return std::ranges::find(names, name) != names.end();
+  return std::ranges::contains(names, name);
 }
 
 bool ListsAny(const doc::Value& rule, std::string_view list,

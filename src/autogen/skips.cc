@@ -154,14 +154,12 @@ Effect MutationEffectOf(const Variant& variant) {
   // Kyverno rewrites expressions by text replacement, so their spelling decides whether its
   // generated rule works.
   const auto fails_in_kyverno = [](const Note& note) {
-    const auto has = [&note](std::string_view text) {
-      return note.before.find(text) != std::string::npos;
-    };
-    if (note.path.find(".jsonPatch.") != std::string::npos) return true;
+    const auto has = [&note](std::string_view text) { return note.before.contains(text); };
+    if (note.path.contains(".jsonPatch.")) return true;
     if (note.outcome != Note::Outcome::kMoved) return false;
     if (note.path.starts_with("spec.variables")) return true;
     return has("object.?") || has("object[") || has("Object.metadata") ||
-           (note.path.find(".applyConfiguration.") != std::string::npos &&
+           (note.path.contains(".applyConfiguration.") &&
             !go::TrimSpace(note.before).starts_with("Object"));
   };
   return std::ranges::any_of(variant.notes, fails_in_kyverno) ? Effect::kMutatesChanges

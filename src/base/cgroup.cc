@@ -19,7 +19,7 @@ std::vector<std::string> CgroupDirectories(const std::string& root, const std::s
     const std::size_t second = line.find(":/", first + 1);
     if (second == std::string::npos) continue;
     const std::string controllers = "," + line.substr(first + 1, second - first - 1) + ",";
-    if (controllers.find(wanted) == std::string::npos) continue;
+    if (!controllers.contains(wanted)) continue;
     for (std::string path = line.substr(second + 1); path.size() > 1;
          path.resize(path.rfind('/'))) {
       out.push_back(mount + path);

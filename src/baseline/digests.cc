@@ -88,8 +88,8 @@ std::string TextOfSetting(std::string_view key, std::string_view text) {
 // Parses a multi-line string that holds a YAML map or list, as Helm values and patches often do.
 // Any other value is returned unchanged.
 Value ParsedIfYaml(const Value& value, base::Arena& arena) {
-  if (!value.is_string() || value.as_string().find('\n') == std::string_view::npos ||
-      value.as_string().find("\n---") != std::string_view::npos)
+  if (!value.is_string() || !value.as_string().contains('\n') ||
+      value.as_string().contains("\n---"))
     return value;
   const Value parsed = yaml::Parse(value.as_string(), arena).value_or(value);
   return parsed.is_map() || parsed.is_list() ? parsed : value;

@@ -49,7 +49,7 @@ std::string SettingName(const doc::Value& map, std::string_view key) {
 }
 
 bool IsNameOfHash(std::string_view name) {
-  return name.find("checksum") != std::string_view::npos || name.ends_with("hash");
+  return name.contains("checksum") || name.ends_with("hash");
 }
 
 bool IsPassword(std::string_view name, const doc::Value& value) {

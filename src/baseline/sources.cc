@@ -92,7 +92,7 @@ bool Sources::Contents::MayDefine(const std::string& resource) const {
 bool Sources::IsGone(const std::string& source, const std::string& resource) {
   if (source == kStdinSource || source == kClusterSource) return false;
   const std::string local = input::LocalPathOf(std::string(input::RenderedSource(source)));
-  if (local.find("://") != std::string::npos) return false;  // not cloned in this run
+  if (local.contains("://")) return false;  // not cloned in this run
   const std::filesystem::path path = (directory_ / local).lexically_normal();
   std::error_code error;
   if (!std::filesystem::exists(path, error)) return !error;

@@ -36,8 +36,7 @@ std::string InStoredWording(std::string error, const doc::Value& object, std::st
     if (const std::size_t at = error.find(part); at != std::string::npos)
       return error.replace(at, part.size(), stored);
   }
-  if (error.find("metadata.ownerReferences[].") != std::string::npos &&
-      error.ends_with(": Required value"))
+  if (error.contains("metadata.ownerReferences[].") && error.ends_with(": Required value"))
     return error + ": must not be empty";
   if (object.StringAt("kind") == "PriorityClass" && error.starts_with("value: ") &&
       error.ends_with("field is immutable"))

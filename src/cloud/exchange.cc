@@ -32,10 +32,9 @@ std::string ErrorCodeOf(const doc::Value& response) {
 // Returns true if `text`, taken from a response, repeats a part of the request and so may be a
 // secret.
 bool IsEcho(const std::string& text, const signature::FetchRequest& request) {
-  return request.body.find(text) != std::string::npos ||
-         std::ranges::any_of(request.headers, [&](const auto& header) {
-           return header.second.find(text) != std::string::npos;
-         });
+  return request.body.contains(text) ||
+         std::ranges::any_of(request.headers,
+                             [&](const auto& header) { return header.second.contains(text); });
 }
 
 }  // namespace
@@ -125,7 +124,7 @@ base::Result<doc::Value> Exchange::Call(const std::string& service,
   refusal_code_.clear();
   // A URL with credentials is rejected. If the password had a slash, it would be parsed as part of
   // the path, which error messages show.
-  if (request.url.find('@') != std::string::npos)
+  if (request.url.contains('@'))
     return signature::Unavailable(service + ": the URL must not contain a user name");
   for (const auto& [name, value] : request.headers) {
     if (std::ranges::any_of(value, [](unsigned char c) { return c < ' '; })) {

@@ -239,7 +239,7 @@ void AddSyntaxForms(const jmespath::syntax::Node& node, Texts& out) {
   using Kind = jmespath::syntax::Kind;
   if (node.kind == Kind::kValueProjection) out.insert("values");
   if (node.kind == Kind::kLiteral && node.literal.is_string() &&
-      node.literal.as_string().find("request.object") != std::string_view::npos)
+      node.literal.as_string().contains("request.object"))
     out.insert("quotedObject");
   for (const jmespath::syntax::Node* child : node.children) AddSyntaxForms(*child, out);
 }

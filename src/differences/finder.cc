@@ -79,9 +79,8 @@ std::string MessagesOfMismatch(const Value& mismatch) {
 // must be named in them, unless a match condition has failed: that error from the API server names
 // no policy.
 bool MayBeAbout(std::string_view said, const Value& rule) {
-  return rule.StringAt("type") != "validate" ||
-         said.find(rule.StringAt("policy")) != std::string_view::npos ||
-         said.find("resulted in error") != std::string_view::npos;
+  return rule.StringAt("type") != "validate" || said.contains(rule.StringAt("policy")) ||
+         said.contains("resulted in error");
 }
 
 // The CEL variables for a row's `request` expression. `conditions` is computed only for the rows

@@ -34,7 +34,7 @@ class PolicyKinds {
       PC_CHECK(types_.AddCrd(crd).empty());
     for (const schema::Kind* kind : types_.All()) {
       const bool is_native = kind->group == kNativeGroup && kind->version == "v1" &&
-                             kind->kind.find("AdmissionPolicy") != std::string_view::npos;
+                             kind->kind.contains("AdmissionPolicy");
       if (is_native) {
         all_.push_back(*kind);
         if (!kind->kind.starts_with("Mutating")) continue;

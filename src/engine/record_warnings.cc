@@ -58,7 +58,7 @@ std::span<const std::string_view> RecordWarnings(std::span<const std::string_vie
     if (truncating && total >= kTotalLimit) break;
     const Decoded info = Inspect(text);
     if (text.empty() || !info.printable) continue;
-    if (std::find(all.begin(), all.end(), text) != all.end()) continue;
+    if (std::ranges::contains(all, text)) continue;
     all.push_back(text);
     if (truncating || total + info.runes <= kTotalLimit) {
       add(text, info);

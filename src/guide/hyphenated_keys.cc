@@ -38,7 +38,7 @@ std::vector<std::string_view> HyphenatedKeys(std::string_view source) {
   for (std::string_view rest : TextsAfterDots(source)) {
     if (rest.starts_with('?')) rest.remove_prefix(1);
     const std::string_view key = LeadingKey(rest, "_-");
-    if (key.find('-') != std::string_view::npos && !key.ends_with('-')) keys.push_back(key);
+    if (key.contains('-') && !key.ends_with('-')) keys.push_back(key);
   }
   return keys;
 }

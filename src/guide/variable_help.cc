@@ -63,7 +63,7 @@ std::string_view TextBetween(std::string_view text, std::string_view before,
 
 // Says what the placeholder means, if the advice has one.
 base::Hint WithPlaceholderExplained(const base::Hint& advice) {
-  if (advice.text.find(kDefaultPlaceholder) == std::string::npos) return advice;
+  if (!advice.text.contains(kDefaultPlaceholder)) return advice;
   return advice + "; your " + std::string(kDefaultPlaceholder) +
          " decides the verdict of an object without the field";
 }

@@ -18,9 +18,8 @@ constexpr std::string_view kRepeatedKind = "key \"kind\" already set in map";
 }  // namespace
 
 void ShortenRepeated(base::Error& error) {
-  if (error.code != base::ErrorCode::kDuplicate ||
-      error.message.find(kRepeatedVersion) == std::string::npos ||
-      error.message.find(kRepeatedKind) == std::string::npos) {
+  if (error.code != base::ErrorCode::kDuplicate || !error.message.contains(kRepeatedVersion) ||
+      !error.message.contains(kRepeatedKind)) {
     return;
   }
   error.message = kRepeatedVersion;

@@ -15,7 +15,7 @@ base::Result<doc::Value> ParseKubeconfig(const std::string& path, base::Arena& a
   const base::Result<std::string> text = input::ReadWhole({.path = path});
   if (!text.ok()) {
     const std::string& why = text.error().message;
-    return why.find(path) == std::string::npos ? invalid(why) : text.error();
+    return why.contains(path) ? text.error() : invalid(why);
   }
   const base::Result<doc::Value> parsed = yaml::Parse(*text, arena);
   if (!parsed.ok()) return invalid(parsed.error().message);

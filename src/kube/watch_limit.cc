@@ -24,7 +24,7 @@ WatchLimit::WatchLimit(uv_loop_t* loop, std::size_t watches, std::uint64_t perio
       start_(loop, [this] { StartLists(); }) {}
 
 bool WatchLimit::Claim(Member& member) {
-  if (std::ranges::find(watching_, &member) != watching_.end()) return true;
+  if (std::ranges::contains(watching_, &member)) return true;
   Remove(member);
   if (watching_.size() < watches_) {
     watching_.push_back(&member);

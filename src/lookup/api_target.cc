@@ -19,8 +19,7 @@ base::Error Forbidden(std::string text) { return {base::ErrorCode::kForbidden, s
 bool IsDiscovery(std::string_view path) {
   if (path.ends_with('/')) path.remove_suffix(1);
   if (path == "/version" || path == "/api" || path == "/api/v1" || path == "/apis") return true;
-  return path.starts_with("/apis/") && std::ranges::count(path, '/') <= 3 &&
-         path.find("/.") == std::string_view::npos &&
+  return path.starts_with("/apis/") && std::ranges::count(path, '/') <= 3 && !path.contains("/.") &&
          path.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-./") ==
              std::string_view::npos;
 }
@@ -90,7 +89,7 @@ base::Result<std::string> PathTarget(std::string_view url_path, std::string_view
   // A malformed parameter is an error, because the query parser would silently drop it, and it
   // might be a selector.
   const std::string_view query = url_path.substr(question + 1);
-  if (query.find(';') != std::string_view::npos || !go::QueryUnescape(query).ok())
+  if (query.contains(';') || !go::QueryUnescape(query).ok())
     return Forbidden("invalid query " + std::string(query));
   char separator = '?';
   for (const auto& [key, value] : go::ParseQuery(query)) {

@@ -40,9 +40,8 @@ std::optional<std::string> SelectorQuery(const Value& labels) {
 
 // Returns false if the resource is in a built-in API group that has no such resource.
 bool MayExist(const ResourceName& resource) {
-  return resource.group.find('.') != std::string_view::npos ||
-         schema::TypeTable::Builtin().PreferredResource(resource.group, resource.resource) !=
-             nullptr;
+  return resource.group.contains('.') || schema::TypeTable::Builtin().PreferredResource(
+                                             resource.group, resource.resource) != nullptr;
 }
 
 // Turns NotFound into the error that the API server gives for an unknown path.

@@ -258,7 +258,7 @@ std::string_view Deployment::Synchronizer() const {
   ForEachMember(MapAt(object, "metadata"), [&](std::string_view key, const Value& one) {
     if (key == "manager" && one.is_string()) key = one.as_string();
     for (const auto& [mark, tool] : kTools) {
-      if (Contains(key, mark)) out = tool;
+      if (key.contains(mark)) out = tool;
     }
   });
   return out;

@@ -105,7 +105,7 @@ void NoteKeptObjects(const Survey& survey, Findings& findings) {
     keep(kind.append(" ").append(ns).append("/").append(name));
   };
   const auto keep_secret = [&](const std::string& name) {
-    if (!Contains(name, "/") || name.starts_with(ns + "/"))
+    if (!name.contains("/") || name.starts_with(ns + "/"))
       keep_named("Secret", name.substr(name.find('/') + 1));
   };
   if (!survey.config.is_null()) keep(Describe(survey.config));

@@ -125,7 +125,7 @@ class MonitoringChooser {
       const std::string_view name = key.as_string();
       const bool is_of_chart = kyverno_.Owns(object) && name.starts_with("app.kubernetes.io/");
       if (!is_of_chart && name != "app.kubernetes.io/managed-by" && !name.starts_with("helm.sh/") &&
-          !Contains(name, ".fluxcd.io/") && !Contains(name, "argoproj.io/"))
+          !name.contains(".fluxcd.io/") && !name.contains("argoproj.io/"))
         out.Set(key, value);
     }
     return doc::DeepCopy(arena_, out.Build(arena_));

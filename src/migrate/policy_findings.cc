@@ -45,8 +45,8 @@ bool StandsFor(std::string_view constant, std::string_view name) {
   const std::size_t special = constant.find_first_of("$([\\");
   constant = constant.substr(0, std::min({special, constant.find(".*"), constant.find(".+")}));
   const auto is_edge = [&](std::size_t at) {
-    return at == 0 || at == name.size() || Contains(":-", name.substr(at, 1)) ||
-           Contains(":-", name.substr(at - 1, 1));
+    return at == 0 || at == name.size() || std::string_view(":-").contains(name.substr(at, 1)) ||
+           std::string_view(":-").contains(name.substr(at - 1, 1));
   };
   for (std::size_t at = name.find(constant); !constant.empty() && at != name.npos;
        at = name.find(constant, at + 1)) {
@@ -139,7 +139,7 @@ std::string FirstErrorOf(const world::PolicySource& source) {
 }
 
 bool IsKyvernoDocument(const world::PolicySource& source) {
-  return Contains(source.document.api_version, "kyverno.io/");
+  return source.document.api_version.contains("kyverno.io/");
 }
 
 base::Result<void> FindInPolicies(const differences::Finder& finder,

@@ -31,7 +31,7 @@ struct LabelMatcher {
   // suffixes, as in exported_pod and k8s_pod_name.
   bool HasLabelLike(std::string_view comma_words) const {
     return std::ranges::any_of(CommaItems(comma_words), [this](const std::string& word) {
-      return Contains("_" + label + "_", "_" + word + "_");
+      return std::string_view("_" + label + "_").contains("_" + word + "_");
     });
   }
   bool SelectsNamespace() const {
@@ -46,7 +46,7 @@ struct QueryParts {
   void Add(LabelMatcher matcher) {
     if (matcher.label != "__name__") {
       if (!selectors.empty()) selectors.back().push_back(std::move(matcher));
-    } else if (Contains(matcher.value, "(")) {
+    } else if (matcher.value.contains("(")) {
       names.push_back(std::move(matcher.value));
     } else {  // the alternatives of a plain pattern are names
       std::ranges::replace(matcher.value, '|', ',');
@@ -77,19 +77,19 @@ QueryParts SplitQuery(std::string_view query) {
     const std::string_view first = query.substr(at, 1);
     if (first == "#") {
       at = query.find('\n', at);
-    } else if (Contains("\"'`", first)) {
+    } else if (std::string_view("\"'`").contains(first)) {
       std::string text = ReadQueryString(query, at);
       if (signs == "=" || signs == "=~") out.Add({word, signs == "=~", text});
       word = std::move(text);
       signs.clear();
-    } else if (Contains(kNameCharacters, first)) {
+    } else if (kNameCharacters.contains(first)) {
       const std::size_t end = query.find_first_not_of(kNameCharacters, at);
       word = out.names.emplace_back(query.substr(at, end - at));
       signs.clear();
       at = end;
     } else {
       if (first == "{") out.selectors.emplace_back();
-      if (!Contains(" \t\r\n", first)) signs += first;
+      if (!std::string_view(" \t\r\n").contains(first)) signs += first;
       ++at;
     }
   }
@@ -98,7 +98,7 @@ QueryParts SplitQuery(std::string_view query) {
 
 bool IsMissingMetric(std::string_view name) {
   // A colon marks the result of a recording rule.
-  if (!name.starts_with("kyverno_") || Contains(name, ":")) return false;
+  if (!name.starts_with("kyverno_") || name.contains(":")) return false;
   for (const std::string_view suffix : {"_bucket", "_sum", "_count"}) {
     if (name.ends_with(suffix)) name.remove_suffix(suffix.size());
   }
@@ -152,7 +152,7 @@ std::set<std::string> MissingIn(std::string_view query, const std::set<std::stri
   for (const std::string& name : parts.names) {
     const bool is_pattern = name.find_first_of(".*+?([") != std::string::npos;
     if (IsMissingMetric(name)) out.insert((is_pattern ? "any metric like " : "") + name);
-    if (name.starts_with("kyverno_") && Contains(name, "_duration_seconds") &&
+    if (name.starts_with("kyverno_") && name.contains("_duration_seconds") &&
         std::ranges::count(parts.names, "resource_namespace") != 0)
       out.emplace("the label resource_namespace of a histogram");
   }

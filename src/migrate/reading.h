@@ -35,9 +35,6 @@ Value ReadyConditionOf(const Value& object);
 std::vector<std::string> CommaItems(std::string_view text);
 // Returns whether `item` is in the comma-separated list.
 bool IsAmong(std::string_view comma_items, std::string_view item);
-inline bool Contains(std::string_view text, std::string_view part) {
-  return text.find(part) != std::string_view::npos;
-}
 
 // Visits every value below `value` with its key. The items of a list have the key of the list.
 using MemberVisit = std::function<void(std::string_view key, const Value& value)>;

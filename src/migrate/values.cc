@@ -239,7 +239,7 @@ class ValueChooser {
       const std::string name(variable.StringAt("name"));
       if (!go::ToLower(name).ends_with("_proxy") && !IsKmsSetting(name)) continue;
       // A password must not get into a file that is likely to be committed.
-      if (variable.Find("value") != nullptr && !Contains(variable.StringAt("value"), "@")) {
+      if (variable.Find("value") != nullptr && !variable.StringAt("value").contains("@")) {
         out.Add(variable);
       } else {
         findings_.Attention("setting", name, "set this variable of Kyverno in extraEnv");

@@ -32,8 +32,7 @@ std::string ProblemOfQuery(std::string_view text, std::string_view stand_in = {}
   const auto parsed = jmespath::Expression::Parse(text);
   if (!parsed.ok()) return parsed.error().message;
   for (const std::string& name : parsed->unknown_functions()) {
-    if (stand_in.empty() || name.find(stand_in) == std::string::npos)
-      return "there is no function " + name + "()";
+    if (stand_in.empty() || !name.contains(stand_in)) return "there is no function " + name + "()";
   }
   return {};
 }

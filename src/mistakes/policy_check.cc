@@ -61,7 +61,7 @@ std::string ShortTexts(std::string_view message) {
   std::vector<std::string_view> seen;
   std::string out;
   for (const guide::ExpressionError& error : guide::FindExpressionErrors(message, &begin)) {
-    if (std::ranges::find(seen, error.text) != seen.end()) continue;
+    if (std::ranges::contains(seen, error.text)) continue;
     seen.push_back(error.text);
     out.append(out.empty() ? "\"" : ", \"").append(error.text).append("\"");
   }

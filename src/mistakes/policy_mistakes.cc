@@ -372,7 +372,7 @@ class MistakeFinder {
     bool has_others = false;
     for (const autogen::Variant& variant : autogen::Generate(document_.root, arena_).variants) {
       for (const autogen::Target& target : variant.targets) {
-        if (names.find("," + target.kind + ",") == std::string::npos) {
+        if (!names.contains("," + target.kind + ",")) {
           has_others = true;
         } else {
           named.push_back(target.resource);

@@ -164,7 +164,7 @@ class ReplacedFalseFinder {
   // Warns of each `a.KEY || b.KEY`, where the second field replaces the `false` of the first.
   void CheckFallbacks(const Query& query, bool is_compared_with_boolean) {
     using enum jmespath::syntax::TokenType;
-    if (query.source.find("||") == std::string::npos) return;
+    if (!query.source.contains("||")) return;
     const auto tokens = jmespath::syntax::Tokenize(query.source, {}, arena_).value_or({});
     const bool is_boolean =
         is_compared_with_boolean || std::ranges::any_of(tokens, [](const auto& token) {

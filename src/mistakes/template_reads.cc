@@ -41,7 +41,7 @@ class TemplateReadFinder {
 
   bool LeadsToTemplate(const jmespath::KeyPath& path) const {
     const auto is_template = [](const Value& value) {
-      return value.is_string() && value.as_string().find("{{") != std::string_view::npos;
+      return value.is_string() && value.as_string().contains("{{");
     };
     if (path.empty() || path[0] != entry_ || (path.size() > 1 && path[1] != "data")) return false;
     if (!data_.is_map()) return true;

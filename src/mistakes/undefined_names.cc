@@ -72,7 +72,7 @@ class UndefinedNameFinder {
 
   void CheckText(std::string_view text, const std::string& path) {
     // Skip a text that contains a variable, because its names depend on the variable's value.
-    if (text.empty() || text.find("{{") != std::string_view::npos) return;
+    if (text.empty() || text.contains("{{")) return;
     if (const auto parsed = jmespath::Expression::Parse(text); parsed.ok())
       CheckExpression(*parsed, path);
   }

@@ -12,11 +12,6 @@ namespace {
 
 using doc::Value;
 
-template <std::size_t N>
-bool IsAmong(const std::array<std::string_view, N>& known, std::string_view text) {
-  return std::find(known.begin(), known.end(), text) != known.end();
-}
-
 struct Annotation {
   std::string_view key;
   std::string_view value;
@@ -139,7 +134,7 @@ void CheckCapabilities(Probe& probe) {
     std::vector<std::string_view> added;
     for (const Value& item : probe.List(probe.Object(holder.security, "capabilities"), "add")) {
       const std::string_view capability = probe.Item(item);
-      if (!IsAmong(kDefault, capability)) added.push_back(capability);
+      if (!std::ranges::contains(kDefault, capability)) added.push_back(capability);
     }
     if (!added.empty()) {
       probe.Forbid(holder, "securityContext.capabilities.add", SortedList(added, probe.arena()));
@@ -265,7 +260,7 @@ void CheckSeLinux(Probe& probe) {
     if (options == nullptr) continue;
     const std::string_view type = probe.Text(options, "type");
     const bool is_engine = type == "container_engine_t" && probe.version() >= 31;
-    if (!IsAmong(kTypes, type) && !is_engine) {
+    if (!std::ranges::contains(kTypes, type) && !is_engine) {
       types.push_back(type);
       probe.Forbid(holder, "securityContext.seLinuxOptions.type", Value::String(type));
     }

@@ -235,7 +235,7 @@ void RepositoryReader::ReportRepeats(const InputPaths& inputs,
   for (const input::InputFile& file : files) {
     if (file.spool != nullptr) {
       AddAsWarnings(RepeatsInPipedCharts(file), problems);
-    } else if (file.from_folder && file.path.find("templates/") != std::string::npos) {
+    } else if (file.from_folder && file.path.contains("templates/")) {
       const std::string path = AbsolutePath(file.path);
       const std::size_t templates = path.rfind("/templates/");
       if (index_.IsInChart(path)) charts[path.substr(0, templates)].push_back(file);
@@ -432,8 +432,7 @@ std::string RepositoryReader::RepairerOf(const input::Document& document,
   // as unchecked.
   const doc::Value* value = doc::Lookup(document.root, field.path);
   const bool fails = options_.validates || options_.fails_invalid;
-  if (!fails && value != nullptr && value->is_string() &&
-      value->as_string().find("${") != std::string_view::npos)
+  if (!fails && value != nullptr && value->is_string() && value->as_string().contains("${"))
     return {};
   return options_.gitops ? repairs_.Find(document, field) : std::string();
 }

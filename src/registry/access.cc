@@ -304,7 +304,7 @@ base::Result<Authorization> Access::RequestToken(const Challenge& challenge, con
   if (login.identity_token.empty() || response.status == 404) {
     request.method = "GET";
     request.body.clear();
-    request.url += request.url.find('?') == std::string::npos ? "?" : "&";
+    request.url += request.url.contains('?') ? "&" : "?";
     for (const std::string& scope : scopes) request.url += "scope=" + go::QueryEscape(scope) + "&";
     request.url += service;
     if (!basic.empty()) request.headers = {basic};

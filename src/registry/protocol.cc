@@ -66,8 +66,7 @@ base::Result<ImageName> ParseImageName(std::string_view image) {
   // Reject path segments such as "..". The registry would resolve them, and answer for a different
   // repository than the policy matched.
   if (out.repository.starts_with('.') || out.repository.starts_with('/') ||
-      out.repository.find("/.") != std::string::npos ||
-      out.repository.find("//") != std::string::npos || out.tag.starts_with('.') ||
+      out.repository.contains("/.") || out.repository.contains("//") || out.tag.starts_with('.') ||
       out.host.find_first_of("@?#%\\ ") != std::string::npos ||
       (!out.digest.empty() && !IsDigest(out.digest))) {
     return invalid();

@@ -81,7 +81,7 @@ std::string DeprecationWarning(std::string_view api_version, std::string_view ki
     text.append(api_version).append(" ").append(kind);
     text += " is unavailable in v" + KubernetesName(api->exists.last + 1) + "+";
   }
-  if (text.empty() || text.find("; use ") != std::string::npos) return text;
+  if (text.empty() || text.contains("; use ")) return text;
   const std::string replacement = ServedAlternative(*api, kNewestKubernetes);
   return replacement.empty() ? text : text + "; use " + replacement + " " + std::string(kind);
 }

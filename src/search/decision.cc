@@ -33,7 +33,7 @@ constexpr ChangeWords kChangeWords[] = {
 };
 
 bool HasAction(const policy::ResultRow& row, std::string_view action) {
-  return row.action.find(action) != std::string_view::npos;
+  return row.action.contains(action);
 }
 
 bool Enforces(const policy::ResultRow& row) {

@@ -154,8 +154,7 @@ NodeKind KindOfConstants(const std::set<std::string>& constants) {
 
 std::vector<std::string> InstancesOf(const std::string& constant, Random& random) {
   std::vector<std::string> out;
-  if (constant.find_first_of("^$[(\\") != std::string::npos ||
-      constant.find(".*") != std::string::npos) {
+  if (constant.find_first_of("^$[(\\") != std::string::npos || constant.contains(".*")) {
     constexpr std::pair<const char*, const char*> kSimpler[] = {
         {"(?s)", ""}, {"(?i)", ""}, {"\\d", "[0-9]"}, {"\\w", "[a-z]"},
         {"\\s", " "}, {"\\b", ""},  {".*", "a?"},     {"]+", "]{1,2}"}};

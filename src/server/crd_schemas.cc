@@ -85,7 +85,7 @@ std::shared_ptr<const schema::TypeTable> CrdSchemas::TypesFor(
     const match::GroupVersionResource& resource) const {
   constexpr std::size_t kMaxUnpacked = 16;
   constexpr std::size_t kMaxSize = std::size_t{16} << 20;
-  if (resource.group.find('.') == std::string_view::npos) return nullptr;
+  if (!resource.group.contains('.')) return nullptr;
   const auto crd = crds_.find(std::string(resource.resource).append(".").append(resource.group));
   if (crd == crds_.end()) return nullptr;
   const std::lock_guard lock(mutex_);

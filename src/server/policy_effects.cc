@@ -15,7 +15,7 @@ namespace {
 // Adds the item to the list and returns true, unless the list already has it.
 template <typename Item>
 bool AddIfNew(base::ArenaVector<Item>& list, const Item& item) {
-  if (std::ranges::find(list, item) != list.end()) return false;
+  if (std::ranges::contains(list, item)) return false;
   list.push_back(item);
   return true;
 }

@@ -73,7 +73,7 @@ void PolicyMeter::Start(const policy::PolicyInfo& policy, bool is_low_priority, 
   // If the AdmissionReview takes more than kStoredReview, the excess is deducted from the memory
   // for its policies.
   if (ceiling_ == 0) ceiling_ = std::min(first_byte_, Budgets::kStoredReview) + tier_.memory;
-  const bool is_capped = std::ranges::find(review_.capped, &policy) != review_.capped.end();
+  const bool is_capped = std::ranges::contains(review_.capped, &policy);
   const std::size_t own = first_byte_ + (is_capped ? kCappedMemory : budgets_.policy_memory);
   has_full_budget_ = own <= ceiling_;
   arena_.set_limit(std::min(own, ceiling_));

@@ -150,7 +150,7 @@ void PublishedSchemas::OnIndex(const kube::ApiAnswer& answer) {
     Shared::Document& document = shared_->documents[listed.path];
     document.group = version->group;
     unlisted.erase(document.group);
-    const bool has_hash = listed.url.find('?') != std::string::npos;
+    const bool has_hash = listed.url.contains('?');
     if (has_hash && listed.url == document.url) continue;
     // Documents that have failed before are read last, so that a server that hangs does not delay
     // the others.

@@ -27,7 +27,7 @@ base::Result<void> AddTrusted(const doc::Value& item, std::vector<Log>& logs) {
   PC_ASSIGN(log.id, BytesAt(item, "logId.keyId"));
   PC_ASSIGN(log.period, ReadPeriod(At(item, "publicKey")));
   log.checkpoint_id = FromBase64(TextAt(item, "checkpointKeyId.keyId"));
-  if (algorithm.find("RSA_PSS") != std::string_view::npos) log.padding = RsaPadding::kPss;
+  if (algorithm.contains("RSA_PSS")) log.padding = RsaPadding::kPss;
   return {};
 }
 

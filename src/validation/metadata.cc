@@ -95,7 +95,7 @@ void Annotations(const Node& annotations) {
 }
 
 void FinalizerDomain(const Node& finalizer) {
-  if (HasPart(finalizer.Text(), "/") ||
+  if (finalizer.Text().contains("/") ||
       IsOneOf(finalizer.Text(), "kubernetes orphan foregroundDeletion"))
     return;
   finalizer.Invalid("name is neither a standard finalizer name nor is it fully qualified");

@@ -69,7 +69,7 @@ std::string_view JsonTypeName(const doc::Value& value) {
 }
 
 bool IsOneOf(std::string_view word, std::string_view words) {
-  if (word.find(' ') != std::string_view::npos) return false;
+  if (word.contains(' ')) return false;
   for (std::size_t at = words.find(word); at != std::string_view::npos;
        at = words.find(word, at + 1)) {
     const std::size_t end = at + word.size();

@@ -82,7 +82,7 @@ void PortName(const Node& node) {
     node.Invalid("must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)");
   if (std::ranges::none_of(name, base::IsLower))
     node.Invalid("must contain at least one letter (a-z)");
-  if (HasPart(name, "--")) node.Invalid("must not contain consecutive hyphens");
+  if (name.contains("--")) node.Invalid("must not contain consecutive hyphens");
   if (name.starts_with('-') || name.ends_with('-'))
     node.Invalid("must not begin or end with a hyphen");
 }
@@ -141,7 +141,7 @@ void AtMost(const Node& node, std::int64_t limit, std::string_view when) {
 }
 
 void NoBacksteps(const Node& node) {
-  if (HasPart(node.Text(), "..") && HasPart(Cat("/", node.Text(), "/"), "/../"))
+  if (node.Text().contains("..") && Cat("/", node.Text(), "/").contains("/../"))
     node.Invalid("must not contain '..'");
 }
 
@@ -151,7 +151,7 @@ void RelativePath(const Node& node) {
 }
 
 std::optional<go::IpAddress> ParseLenientIp(std::string_view text) {
-  if (HasPart(text, "%")) return std::nullopt;
+  if (text.contains("%")) return std::nullopt;
   const auto address = go::ParseIpAddress(WithoutLeadingZeros(text));
   return address.ok() ? std::optional(*address) : std::nullopt;
 }

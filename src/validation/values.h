@@ -20,9 +20,6 @@ using NameSet = absl::flat_hash_set<std::string_view>;
 // Returns true if all of `text` matches the regular expression `pattern`, which must be a valid
 // constant.
 bool MatchesPattern(std::string_view text, std::string_view pattern);
-inline bool HasPart(std::string_view text, std::string_view part) {
-  return text.find(part) != std::string_view::npos;
-}
 
 void NotEmpty(const Node& node);
 void DnsLabel(const Node& node);

@@ -38,7 +38,7 @@ bool IsPlainDataKey(const jmespath::Expression& expression) {
 }
 
 Filling StoredTemplate::Render(std::string_view text, const SharedField& place) {
-  if (text.find("{{") == std::string_view::npos) return {doc::Value::String(text), {}, name_};
+  if (!text.contains("{{")) return {doc::Value::String(text), {}, name_};
   if (const std::string_view problem = ChainProblem(); !problem.empty()) return Fail({problem});
   if (const std::string_view problem = Spend(text.size()); !problem.empty()) return Fail({problem});
 

@@ -20,18 +20,17 @@ using match::Rule;
 constexpr std::int64_t kDay = std::int64_t{24} * 60 * 60;
 constexpr std::int64_t kSoon = 30 * kDay;
 
-bool Has(const std::vector<std::string>& list, std::string_view value) {
-  return std::find(list.begin(), list.end(), value) != list.end();
-}
-
 bool Share(const std::vector<std::string>& a, const std::vector<std::string>& b) {
-  if (Has(a, "*") || Has(b, "*")) return !a.empty() && !b.empty();
-  return std::any_of(a.begin(), a.end(), [&](const std::string& item) { return Has(b, item); });
+  if (std::ranges::contains(a, "*") || std::ranges::contains(b, "*"))
+    return !a.empty() && !b.empty();
+  return std::any_of(a.begin(), a.end(),
+                     [&](const std::string& item) { return std::ranges::contains(b, item); });
 }
 
 bool Within(const std::vector<std::string>& a, const std::vector<std::string>& b) {
-  return Has(b, "*") ||
-         std::all_of(a.begin(), a.end(), [&](const std::string& item) { return Has(b, item); });
+  return std::ranges::contains(b, "*") ||
+         std::all_of(a.begin(), a.end(),
+                     [&](const std::string& item) { return std::ranges::contains(b, item); });
 }
 
 bool ShareResource(const ResourcePattern& a, const ResourcePattern& b) {
@@ -45,7 +44,7 @@ bool WithinResource(const ResourcePattern& a, const ResourcePattern& b) {
 }
 
 bool IsEverything(const Rule& rule) {
-  return Has(rule.groups, "*") &&
+  return std::ranges::contains(rule.groups, "*") &&
          std::any_of(rule.resources.begin(), rule.resources.end(),
                      [](const ResourcePattern& pattern) { return pattern.resource == "*"; });
 }

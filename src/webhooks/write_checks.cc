@@ -113,7 +113,7 @@ std::vector<std::string> DetailedWarnings(const policy::LoadReport& compatible,
   std::erase_if(warnings, [](const auto& text) { return text.starts_with("unknown field "); });
   for (const base::Error& error : strict.errors) {
     const std::string line = DiagnosticLine(error);
-    if (denial.find(line) == std::string_view::npos) warnings.push_back(line);
+    if (!denial.contains(line)) warnings.push_back(line);
   }
   for (const policy::LoadReport::Note& note : strict.notes) {
     if (note.is_sure) warnings.push_back(DiagnosticLine(note.error));
@@ -167,7 +167,7 @@ WriteReports LoadForWrite(const schema::TypeTable& types, const Value& object,
 
 std::string DiagnosticLine(const base::Error& error) {
   std::string line = error.message.substr(0, error.message.find('\n'));
-  if (line.find(error.path) == std::string::npos) line = error.path + ": " + line;
+  if (!line.contains(error.path)) line = error.path + ": " + line;
   if (!error.hint.empty()) line += " (" + error.hint + ")";
   std::ranges::replace_if(line, [](unsigned char c) { return c < ' '; }, ' ');
   return line;

@@ -56,17 +56,13 @@ constexpr std::array<std::string_view, 30> kGenerations = {"MutatingAdmissionPol
 constexpr std::array<std::string_view, 6> kKeptStatus = {
     "Node", "MutatingAdmissionPolicy", "LeaseCandidate", "ServiceCIDR", "Workload", "APIService"};
 
-template <typename List>
-bool Contains(const List& list, std::string_view name) {
-  return std::find(list.begin(), list.end(), name) != list.end();
-}
-
 bool HasGeneration(const schema::Kind& kind) {
   if (kind.custom) return true;
   if (kind.kind == "ClusterTrustBundle" || kind.kind == "PodCertificateRequest")
     return schema::TargetKubernetes() >= 38;
-  return kind.group != "policy" || kind.kind != "Eviction" ? Contains(kGenerations, kind.kind)
-                                                           : false;
+  return kind.group != "policy" || kind.kind != "Eviction"
+             ? std::ranges::contains(kGenerations, kind.kind)
+             : false;
 }
 
 void FillMetadata(Fields& metadata, const schema::Kind& kind, const ServerFacts& facts) {
@@ -93,7 +89,7 @@ void ResetStatus(Fields& fields, const schema::Kind& kind) {
   }
   const schema::Field* status = kind.schema->FindField("status");
   if (status == nullptr || kind.FindSubresource("status") == nullptr ||
-      Contains(kKeptStatus, kind.kind)) {
+      std::ranges::contains(kKeptStatus, kind.kind)) {
     return;
   }
   if (!status->always()) {

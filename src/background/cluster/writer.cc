@@ -108,7 +108,7 @@ void OwnWrites::NoteDeletion(std::string_view uid) {
 
 bool OwnWrites::HasDeleted(std::string_view uid) const {
   const std::lock_guard lock(mutex_);
-  return std::ranges::find(deleted_, std::hash<std::string_view>()(uid)) != deleted_.end();
+  return std::ranges::contains(deleted_, std::hash<std::string_view>()(uid));
 }
 
 bool Writer::BacksOff(const controllers::IntendedWrite& write, const Value& live) const {

@@ -60,8 +60,7 @@ void EventRecorder::Record(Event event) {
     return;
   const std::string& actions = env_.view->success_actions;
   if (event.reason == "PolicyApplied" &&
-      (!env_.view->success_events ||
-       (!actions.empty() && actions.find(event.action) == std::string::npos)))
+      (!env_.view->success_events || (!actions.empty() && !actions.contains(event.action))))
     return;
   event.note = base::Shortened(base::ToValidUtf8(event.note), 1024);
   // The key leaves out the UID of `related`, because each attempt to create a denied object has

@@ -31,9 +31,8 @@ Flag::Flag(std::string_view title, std::string_view spec, Target to, std::string
     names.erase(names.begin());
   }
   if (blank != std::string_view::npos) value = spec.substr(blank + 1);
-  if (value.find('|') != std::string::npos) choices = SpecParts(value, '|');
-  if (const std::string usual = ValueText();
-      !usual.empty() && help.find("(default") == std::string::npos)
+  if (value.contains('|')) choices = SpecParts(value, '|');
+  if (const std::string usual = ValueText(); !usual.empty() && !help.contains("(default"))
     help += " (default: " + usual + ")";
 }
 

@@ -16,7 +16,7 @@ bool CheckInputs(const Args& args) {
     return false;
   };
   const auto uses_stdin = [](const std::vector<std::string>& paths) {
-    return std::find(paths.begin(), paths.end(), "-") != paths.end();
+    return std::ranges::contains(paths, "-");
   };
   if (!args.values_file.empty() && !args.set_values.empty()) {
     return fail("pass the values either using set flag or values_file flag");

@@ -117,7 +117,7 @@ class AutogenRun {
     }
     if (policies.empty() && sink_.errors() == 0) {
       std::fputs(args_.autogen.target != "native" ? "error: the inputs contain no Kyverno policy\n"
-                 : has_classic                    ? kNoNativeForm
+                 : has_classic ? kNoNativeForm
                                : "error: the inputs contain no policies.kyverno.io policy\n",
                  stderr);
     }

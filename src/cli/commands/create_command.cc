@@ -358,7 +358,7 @@ class Scaffold {
         if (is_prefix) text.remove_suffix(1);
         if (text.find_first_of("*?") != std::string_view::npos)
           error_ = "with --policy, the only wildcard is a * at the end: " + std::string(text);
-        if (key == "kinds" && text.find('/') != std::string_view::npos)
+        if (key == "kinds" && text.contains('/'))
           error_ =
               "with --policy, write a kind without its group and version: " + std::string(text);
         if (is_prefix && key == "names" && has_request) return NamePrefixTest(text);

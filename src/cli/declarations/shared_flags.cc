@@ -196,7 +196,7 @@ void AddGit(Command& command, Args& args) {
 
 void AddSearch(Command& command, Args& args) {
   const auto is_assignment = [](const std::string& word) {
-    return word.find('=') == std::string::npos || word.starts_with('=') ? "expected KEY=VALUE" : "";
+    return !word.contains('=') || word.starts_with('=') ? "expected KEY=VALUE" : "";
   };
   project::SearchOptions& search = args.search;
   search.gitops = true;

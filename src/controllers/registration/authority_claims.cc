@@ -43,7 +43,7 @@ std::string AuthorityClaims::Update(std::string_view annotation,
 
 std::string AuthorityClaims::Bundle(std::string own) const {
   for (const auto& [authority, claim] : claims_) {
-    if (own.find(authority) != std::string::npos) continue;
+    if (own.contains(authority)) continue;
     if (!own.empty() && !own.ends_with('\n')) own += '\n';
     own += authority;
   }

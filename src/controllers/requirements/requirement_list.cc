@@ -181,7 +181,7 @@ void RequirementList::AddEscalation(const ControllerName& controller, const Perm
 }
 
 void RequirementList::AddTtl(const KindResource& resource) {
-  if (resource.resource.find('/') != std::string::npos) return;
+  if (resource.resource.contains('/')) return;
   AddController(kTtlController);
   const Permission needed = TtlPermission(resource);
   AddRule(kTtlController, needed, needed.verbs);
@@ -245,7 +245,7 @@ void RequirementList::AddParameters(const std::string& kind) {
 void RequirementList::AddTriggerRead(KindResource resource) {
   if (resource.resource == "pods/ephemeralcontainers") resource.resource = "pods";
   const schema::Kind* kind = types_.PreferredResource(resource.group, resource.resource);
-  if (resource.resource.find('/') != std::string::npos ||
+  if (resource.resource.contains('/') ||
       lookup::IsAlwaysAllowed(resource.group, resource.resource) ||
       (kind != nullptr && (kind->verbs & schema::kVerbWatch) == 0))
     return;

@@ -169,7 +169,7 @@ class RuleRequirements {
   // records the requests to them instead.
   void AddWatches(const ControllerName& controller, const std::vector<Permission>& resources) {
     for (const Permission& one : resources) {
-      if (one.resource.resource.find('/') == std::string::npos)
+      if (!one.resource.resource.contains('/'))
         out_.AddRule(controller, {.resource = one.resource, .verbs = {}, .kind = one.kind},
                      {"get", "list", "watch"});
     }
@@ -299,7 +299,7 @@ class RuleRequirements {
     }
     for (Permission& one : deleted) {
       one.is_for_cleanup = true;
-      if (one.resource.resource.find('/') == std::string::npos)
+      if (!one.resource.resource.contains('/'))
         out_.AddRule(kCleanupController, one, CleanupPermission(one.resource).verbs);
     }
     AddLookUps(kCleanupController);

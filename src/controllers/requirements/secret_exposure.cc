@@ -46,7 +46,7 @@ bool MayLookUpSecrets(const doc::Value& values) {
       std::string resource = entry.substr(0, entry.find('@'));
       absl::StripAsciiWhitespace(&resource);
       // Kubernetes expands $(NAME) in an argument, so that may name any resource.
-      if (resource == "secrets" || resource.find("$(") != std::string::npos) return true;
+      if (resource == "secrets" || resource.contains("$(")) return true;
     }
   }
   // An entry of `parameters` becomes an RBAC rule, in which wildcards work.

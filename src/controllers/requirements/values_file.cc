@@ -52,8 +52,8 @@ std::string NameOfGrant(const ChartGrant& grant) {
 std::vector<std::string> CautionsOf(const Requirement& one) {
   using enum Requirement::Type;
   const KindResource& resource = one.permission.resource;
-  const bool is_limited = (one.type == kLookUp && one.entry.find('@') != std::string::npos) ||
-                          (one.type == kRegistrySecret && one.entry.find('/') != std::string::npos);
+  const bool is_limited = (one.type == kLookUp && one.entry.contains('@')) ||
+                          (one.type == kRegistrySecret && one.entry.contains('/'));
   std::vector<std::string> out;
   if (resource.group.empty() && resource.resource == "secrets") {
     out.emplace_back(is_limited
@@ -313,8 +313,7 @@ base::Result<ValuesFile::Written> ValuesFile::Write() {
   PC_TRY(RefreshComments(out.text));
   const auto append = [&out](const std::string& comment) {
     // An earlier run of the command may have written the same comment.
-    if (out.text.find(comment) == std::string::npos)
-      out.text.append(out.text.empty() ? "" : "\n").append(comment);
+    if (!out.text.contains(comment)) out.text.append(out.text.empty() ? "" : "\n").append(comment);
   };
   for (const ChartGrant& grant : grants_.All()) {
     if (grant.requirement.risk.empty() || IsMetByValues(grant.requirement, *values)) continue;

@@ -373,7 +373,7 @@ bool HasReferences(const Value& part, base::Arena& arena) {
     return std::ranges::any_of(part.as_map(), has, &doc::MapEntry::key) ||
            std::ranges::any_of(part.as_map(), has, &doc::MapEntry::value);
   }
-  if (!part.is_string() || part.as_string().find("$(") == std::string_view::npos) return false;
+  if (!part.is_string() || !part.as_string().contains("$(")) return false;
   std::string without_variables(part.as_string());
   std::ranges::replace(without_variables, '{', '_');
   const Value text = Value::String(without_variables);

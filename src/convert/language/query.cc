@@ -380,7 +380,7 @@ std::vector<Cases> FillPieces(std::string_view text, const Scope& scope, const C
 }  // namespace
 
 bool HasVariables(const doc::Value& value) {
-  if (value.is_string()) return value.as_string().find("{{") != std::string_view::npos;
+  if (value.is_string()) return value.as_string().contains("{{");
   if (value.is_list()) return std::ranges::any_of(value.as_list(), HasVariables);
   return value.is_map() && std::ranges::any_of(value.as_map(), [](const doc::MapEntry& entry) {
            return HasVariables(entry.key) || HasVariables(entry.value);

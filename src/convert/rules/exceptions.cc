@@ -61,8 +61,7 @@ Expr NamesRule(const std::vector<std::string>& names, bool for_containers, const
 bool HasGuardOnContainers(const Rule& rule, const Source& source) {
   const auto is_guard = [](std::string_view place) {
     return place.starts_with("preconditions") || place.starts_with("celPreconditions") ||
-           place.starts_with("context") ||
-           place.find("foreach/preconditions") != std::string_view::npos;
+           place.starts_with("context") || place.contains("foreach/preconditions");
   };
   const auto guards_containers = [&](const auto& read) {
     const std::string_view list = std::string_view(read.first).substr(read.first.rfind('/') + 1);

@@ -229,7 +229,7 @@ Patch TranslateJsonPatch(std::string_view text, const PatchTarget& target, const
   const Job::Place place(job, std::string(model::field::kJsonPatch));
   const Value operations =
       policy::kyverno::classic::PatchText::Compile(text, {}, job.arena()).written();
-  if (!operations.is_list() || text.find("$(") != std::string_view::npos) {
+  if (!operations.is_list() || text.contains("$(")) {
     job.Decline("the patch is computed, or is no list of operations");
     return {};
   }

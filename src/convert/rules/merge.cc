@@ -143,7 +143,7 @@ class MergeTranslator {
       return one.state == State::kValue ? Always(one.value, one.shape) : Always(State::kMissing);
     });
     const Cases filled = scope_.Fill(patch, &current);
-    if (patch.is_string() && patch.as_string().find('@') != std::string_view::npos)
+    if (patch.is_string() && patch.as_string().contains('@'))
       errors_.push_back(WhenUnusable(filled));
     const Cases value = Then(filled, [&](const Case& one) {
       if (one.state != State::kValue) return Always(State::kNull);

@@ -97,8 +97,7 @@ bool Names(const Expr& e, std::string_view name) {
 // conditions to the API server, which has none of these.
 bool NeedsEngine(const Expr& e) {
   return Names(e, "namespaceObject") || Contains(e, [](const Expr& x) {
-           return x->op == Op::kCall &&
-                  (x->text.find('.') != std::string::npos || x->text == "random");
+           return x->op == Op::kCall && (x->text.contains('.') || x->text == "random");
          });
 }
 

@@ -31,8 +31,8 @@ bool IsSameAsGlob(const std::string& pattern) {
   const std::size_t slash = pattern.find('/');
   const std::string host = pattern.substr(0, slash);
   return pattern == "*" ||
-         (slash != std::string::npos && host.find('.') != std::string::npos &&
-          !base::HasWildcard(host) && host != "docker.io" && pattern.ends_with('*') &&
+         (slash != std::string::npos && host.contains('.') && !base::HasWildcard(host) &&
+          host != "docker.io" && pattern.ends_with('*') &&
           pattern.find_first_of(":@[]{}\\?", slash) == std::string::npos);
 }
 

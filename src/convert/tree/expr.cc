@@ -226,7 +226,7 @@ Expr MapArgs(const Expr& e, const Body& change) {
 
 Expr Replace(const Expr& e, const Expr& part, const Expr& by) {
   if (Same(e, part)) return by;
-  if (part->loops == 0 && e->key.find(part->key) == std::string::npos) return e;
+  if (part->loops == 0 && !e->key.contains(part->key)) return e;
   return MapArgs(e, [&](const Expr& arg) { return Replace(arg, part, by); });
 }
 
@@ -244,6 +244,6 @@ bool Contains(const Expr& e, const std::function<bool(const Expr&)>& test) {
          std::ranges::any_of(e->args, [&](const Expr& arg) { return Contains(arg, test); });
 }
 
-bool IsClosed(const Expr& e) { return e->key.find('$') == std::string::npos; }
+bool IsClosed(const Expr& e) { return !e->key.contains('$'); }
 
 }  // namespace portcullis::convert

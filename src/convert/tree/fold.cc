@@ -133,7 +133,7 @@ Expr FoldIn(const Expr& item, const Expr& list) {
 Expr FoldTextMethod(const std::string& text, std::string_view function, const std::string& other) {
   if (function == "startsWith") return Bool(text.starts_with(other));
   if (function == "endsWith") return Bool(text.ends_with(other));
-  if (function == "contains") return Bool(text.find(other) != std::string::npos);
+  if (function == "contains") return Bool(text.contains(other));
   if (function != "matches") return nullptr;
   const auto regex = go::Regex::Compile(other);
   return regex.ok() ? Bool((*regex)->PartialMatch(text)) : nullptr;
@@ -255,7 +255,7 @@ Expr Method(const Expr& receiver, std::string_view function, Exprs args, Type ty
     if (const Expr folded = FoldTextMethod(receiver->text, function, args[0]->text)) return folded;
   }
   if (function == "replace" && receiver->op == Op::kString && args.size() == 2 &&
-      args[0]->op == Op::kString && receiver->text.find(args[0]->text) == std::string::npos)
+      args[0]->op == Op::kString && !receiver->text.contains(args[0]->text))
     return receiver;
   args.insert(args.begin(), receiver);
   return Plain(Op::kMethod, function, std::move(args), type);

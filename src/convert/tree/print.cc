@@ -38,8 +38,8 @@ int PrecedenceOf(const Expr& e) {
 
 std::string QuotedText(std::string_view text) {
   const auto is_control = [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; };
-  if (text.find('\\') != std::string_view::npos && text.find('\'') == std::string_view::npos &&
-      !text.ends_with('\\') && std::ranges::none_of(text, is_control))
+  if (text.contains('\\') && !text.contains('\'') && !text.ends_with('\\') &&
+      std::ranges::none_of(text, is_control))
     return "r'" + std::string(text) + "'";
   std::string out = "'";
   for (const char c : text) {
@@ -97,13 +97,13 @@ class Printer {
     std::string text = Bare(e);
     if (PrecedenceOf(e) >= least) return text;
     // Verbatim CEL may end in a `//` comment, so the closing parenthesis goes on a new line.
-    if (e->op == Op::kVerbatim && text.find("//") != std::string::npos) return "(" + text + "\n)";
+    if (e->op == Op::kVerbatim && text.contains("//")) return "(" + text + "\n)";
     return "(" + Indented(text).substr(2) + ")";
   }
 
  private:
   bool Fits(const std::string& text) const {
-    return text.size() + (2 * depth_) <= kWidth && text.find('\n') == std::string::npos;
+    return text.size() + (2 * depth_) <= kWidth && !text.contains('\n');
   }
 
   std::string Nested(const Expr& e) {

@@ -23,7 +23,7 @@ namespace {
 bool IsImageCheck(const policy::ResultRow& row, world::PolicySources& sources) {
   if (row.policy->type == nullptr) return false;
   if (row.policy->type->verb == policy::Verb::kVerifyImages ||
-      row.policy_path.find(".verifyImages[") != std::string_view::npos)
+      row.policy_path.contains(".verifyImages["))
     return true;
   // An error of a whole rule has no `verifyImages` entry in its path, so look the rule up in the
   // policy.

@@ -77,7 +77,7 @@ class FixPlanner {
     PolicyList alone;
     for (const policy::ResultRow& row : unsettled.answer.rows) {
       if (row.outcome != policy::Outcome::kPass || row.object.is_null() ||
-          std::ranges::find(active, row.policy) != active.end())
+          std::ranges::contains(active, row.policy))
         continue;
       active.push_back(row.policy);
       ManifestResult trial = unsettled;

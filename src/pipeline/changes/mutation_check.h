@@ -50,7 +50,7 @@ class MutationCheck {
     world::ChangedObjectCheck now = world::CheckChangedObject(row.object, types_);
     last_ = row.object;
     for (const std::string& text : now.dropped) {
-      if (std::ranges::find(known_.dropped, text) == known_.dropped.end()) dropped_.push_back(text);
+      if (!std::ranges::contains(known_.dropped, text)) dropped_.push_back(text);
     }
     std::string refusal = now.refusal == known_.refusal ? std::string() : now.refusal;
     known_ = std::move(now);

@@ -282,8 +282,7 @@ bool FindingFilter::CheckVersion1(const policy::ResultRow& row, const Report& re
     const auto rows = session_.Try(reduced, trial, scratch_).answer.rows;
     const auto next = std::ranges::find_if(rows, [&](const policy::ResultRow& other) {
       return other.policy == row.policy && other.rule == row.rule &&
-             report::IsFinding(other.outcome) &&
-             other.stable_path().find('[') != std::string_view::npos &&
+             report::IsFinding(other.outcome) && other.stable_path().contains('[') &&
              validation_of(other) == validation_of(row);
     });
     if (next == rows.end()) break;

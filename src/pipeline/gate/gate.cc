@@ -268,7 +268,7 @@ bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* o
     return is_error ? baseline::OldIdentitiesOfError(error, hidden(hiding), old_files)
                     : baseline::OldIdentitiesOfWarning(warnings_.IdentityOf(error, hidden(hiding)));
   };
-  const bool has_path = error.message.find(error.path) != std::string::npos;
+  const bool has_path = error.message.contains(error.path);
   // Do not record the error message of Helm or Kustomize, because it may quote a value or a patch.
   const bool is_failed_build =
       object == nullptr && is_error && project::IsDirectory(error.span.file);

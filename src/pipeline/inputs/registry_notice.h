@@ -17,7 +17,7 @@ class RegistryNotice {
  public:
   // Notes whether a result's message says that registry access was missing.
   void Add(std::string_view message) {
-    is_needed_ = is_needed_ || message.find(provider::kNoRegistry) != std::string_view::npos;
+    is_needed_ = is_needed_ || message.contains(provider::kNoRegistry);
   }
 
   void Finish(DiagnosticSink& sink) const {

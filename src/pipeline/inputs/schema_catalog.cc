@@ -91,7 +91,7 @@ class SchemaFinder {
       if (FindAt(url, probe).ok() && !probe.place.empty()) return {};
     }
     std::string directory = url.substr(0, url.find_first_of("{?"));
-    if (url.find("{{") != std::string::npos) directory.resize(directory.rfind('/'));
+    if (url.contains("{{")) directory.resize(directory.rfind('/'));
     PC_ASSIGN(const net::Endpoint index,
               net::ParseEndpoint(directory + (directory.ends_with('/') ? "" : "/")));
     if (!Download(index).value_or("").empty()) return {};
@@ -195,8 +195,7 @@ SchemaSearches KindsWithoutSchema(const schema::TypeTable& types,
     defined.emplace(kind->group, go::ToLower(kind->kind));
   const auto note = [&](std::string_view api_version, std::string_view kind) {
     const std::string_view group = schema::ParseApiVersion(api_version).group;
-    if (group.find('.') != std::string_view::npos &&
-        !defined.contains({group, go::ToLower(kind)}) &&
+    if (group.contains('.') && !defined.contains({group, go::ToLower(kind)}) &&
         input::RoleOf(api_version, kind) != input::DocumentRole::kToolConfig)
       kinds.emplace(api_version, kind);
     return false;

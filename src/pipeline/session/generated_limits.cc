@@ -44,8 +44,7 @@ std::string RefusalOfGeneratedLimit(const policy::ProducedObject& produced) {
     // The limit may have copied a Flux variable whose value is unknown from its Namespace.
     const doc::Value value =
         doc::ValueAt(produced.object, doc::ParsePath(error.source).value_or({}));
-    if (!value.is_string() || value.as_string().find("${") == std::string_view::npos)
-      return error.ToString();
+    if (!value.is_string() || !value.as_string().contains("${")) return error.ToString();
   }
   return {};
 }

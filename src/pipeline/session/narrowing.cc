@@ -37,8 +37,7 @@ std::vector<std::string> SharedPathsOf(Options options) {
   options.resources = options.payloads = options.http_payloads = options.envoy_payloads = {};
   std::vector<std::string> paths = InputPathsOf(options);
   for (const std::string& location : options.apply.schemas) {
-    if (location.find("://") == std::string::npos)
-      paths.push_back(location.substr(0, location.find("{{")));
+    if (!location.contains("://")) paths.push_back(location.substr(0, location.find("{{")));
   }
   std::erase(paths, "-");
   std::erase(paths, "");

@@ -61,7 +61,7 @@ void Session::CheckWithRivals(Visit& visit, Worker& worker, const Work& work) co
   const auto add_rivals = [&](std::vector<std::string_view> files) {
     for (const std::string_view file : worker.outlook.TakeRivals()) files.push_back(file);
     for (const std::string_view file : files) {
-      if (std::ranges::find(visit.rivals, file) == visit.rivals.end()) visit.rivals.push_back(file);
+      if (!std::ranges::contains(visit.rivals, file)) visit.rivals.push_back(file);
     }
   };
   add_rivals({});

@@ -238,8 +238,7 @@ void Session::WarnOfMissingNamespace(const Visit& visit) {
   const input::Document& document = visit.document;
   const schema::Kind* kind = visit.snapshot->types->FindKind(document.api_version, document.kind);
   const bool is_namespaced =
-      kind != nullptr ? kind->namespaced
-                      : document.api_version.find(".toolkit.fluxcd.io/") != std::string_view::npos;
+      kind != nullptr ? kind->namespaced : document.api_version.contains(".toolkit.fluxcd.io/");
   if (!is_namespaced || !inputs_.reader().GetsNoNamespace(document)) return;
   base::Error warning(base::ErrorCode::kRequired,
                       "Flux cannot apply this object: it has no namespace");

@@ -31,7 +31,7 @@ using validation::RulesApplied;
 ValidationError KindOfError(const FieldError& error) {
   using validation::Reason;
   // The API server gives this notice no reason code of its own, so it is recognized by its text.
-  if (error.message.find("some validation rules were not checked") != std::string_view::npos)
+  if (error.message.contains("some validation rules were not checked"))
     return ValidationError::kRulesSkipped;
   constexpr std::pair<Reason, ValidationError> kKinds[] = {
       {Reason::kTypeInvalid, ValidationError::kWrongType},
@@ -58,9 +58,7 @@ bool DependsOn(const FieldError& error, const project::UnknownField& field,
   const auto is_under = [&](const char* name) {
     return std::ranges::count(path, doc::PathStep(name)) != 0;
   };
-  if (shared == std::min(source.size(), path.size()) ||
-      error.message.find("${") != std::string_view::npos)
-    return true;
+  if (shared == std::min(source.size(), path.size()) || error.message.contains("${")) return true;
   if (error.reason == validation::Reason::kNotFound)
     return is_under("volumes") || is_under("volumeClaimTemplates");
   if (is_under("stringData")) return source.back() == path.back();
@@ -129,8 +127,7 @@ std::string ValueText(const doc::Value& object, std::string_view path) {
 // Returns true if no additional CRD could make a cluster serve this document's unknown kind.
 bool CannotBeServed(const input::Document& document, const schema::TypeTable& types) {
   const std::string_view group = schema::ParseApiVersion(document.api_version).group;
-  return group.find('.') == std::string_view::npos ||
-         types.PreferredKind(group, document.kind) != nullptr;
+  return !group.contains('.') || types.PreferredKind(group, document.kind) != nullptr;
 }
 
 }  // namespace
@@ -147,8 +144,8 @@ const policy::PolicyInfo& ValidationPolicy() {
 
 bool IsUncertain(const FieldError& error, const input::Document& document,
                  std::span<const project::UnknownField> unknown, std::span<const FieldError> all) {
-  if (input::IsEncrypted(document.root) && (!error.source.starts_with("metadata") ||
-                                            error.message.find("ENC[") != std::string_view::npos))
+  if (input::IsEncrypted(document.root) &&
+      (!error.source.starts_with("metadata") || error.message.contains("ENC[")))
     return true;
   return std::ranges::any_of(
       unknown, [&](const project::UnknownField& field) { return DependsOn(error, field, all); });

@@ -86,7 +86,7 @@ base::Result<std::vector<std::string>> SchemaPlaces(std::string_view location,
   const std::string_view stem =
       IsSchemaUrl(location) ? location.substr(0, location.find('?')) : location;
   std::vector<std::string> templates;
-  if (stem.ends_with("json") && stem.find("{{") != std::string_view::npos) {
+  if (stem.ends_with("json") && stem.contains("{{")) {
     templates.emplace_back(location);
   } else {
     for (const std::string_view layout : kSchemaLayouts) {

@@ -126,13 +126,12 @@ std::vector<std::string> ValuesFilesOf(const std::string& chart, ValuesFiles loo
   }
   const std::vector<std::string> defaults = OuterKeys(FileText(root + "/values.yaml"));
   const auto is_read = [&](const std::string& key) {
-    return std::ranges::count(defaults, key) != 0 ||
-           templates.find(".Values." + key) != std::string::npos;
+    return std::ranges::count(defaults, key) != 0 || templates.contains(".Values." + key);
   };
   std::vector<std::string> unused;
   for (const auto& [path, keys] : loose) {
     std::string shown = fs::path(path).lexically_relative(root).string();
-    const bool is_named = shown.find("values") != std::string::npos;
+    const bool is_named = shown.contains("values");
     const bool fits = is_named ? !shown.starts_with("..") || std::ranges::any_of(keys, is_read)
                                : std::ranges::all_of(keys, is_read);
     if (fits && counts(path)) unused.push_back(std::move(shown));

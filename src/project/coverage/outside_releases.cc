@@ -251,8 +251,7 @@ class OutsideSearch {
     for (Release& child : releases_) {
       if (&child == &parent || !parts.contains(child.object.path)) continue;
       const input::Document& document = child.object.document;
-      child.inherited.substitutes |=
-          substitutes && document.source.text().find("${") != std::string_view::npos;
+      child.inherited.substitutes |= substitutes && document.source.text().contains("${");
     }
   }
 

@@ -83,8 +83,8 @@ std::string FieldPattern(std::string_view pointer) {
     std::string step(pointer.substr(1, pointer.find('/', 1) - 1));
     pointer.remove_prefix(step.size() + 1);
     if (step == "$patch") break;  // `$patch` replaces or deletes the whole map that contains it.
-    const bool is_item = step == "-" || step.find('=') != std::string::npos ||
-                         std::ranges::all_of(step, base::IsDigit);
+    const bool is_item =
+        step == "-" || step.contains('=') || std::ranges::all_of(step, base::IsDigit);
     step = base::ReplaceAll(step, "~1", "/");
     out += is_item ? "*/" : step + "/";
   }
@@ -104,8 +104,7 @@ bool PatchMayRepair(const PatchedField& patched, const std::string& field, bool 
   const bool is_key = changed.ends_with("/*/name/") && patched.value.is_string();
   if (changed.starts_with(field) || field.starts_with(changed)) return is_missing || !is_key;
   return std::ranges::any_of(kRelatedFields, [&](const auto& related) {
-    return field.find(related.first) != std::string::npos &&
-           changed.find(related.second) != std::string::npos;
+    return field.contains(related.first) && changed.contains(related.second);
   });
 }
 
@@ -116,15 +115,14 @@ bool IsForOtherContainer(const PatchFields& patch, const PatchedField& patched,
   const auto list = std::ranges::find_if(invalid.path, [](const doc::PathStep& step) {
     return step.key == "containers" || step.key == "initContainers";
   });
-  if (invalid.path.end() - list < 2 || object.api_version.find('.') != std::string_view::npos)
-    return false;
+  if (invalid.path.end() - list < 2 || object.api_version.contains('.')) return false;
   const auto depth = static_cast<std::size_t>(list - invalid.path.begin()) + 1;
   const doc::PathView path(invalid.path);
   const Value* container = doc::Lookup(object.root, path.first(depth + 1));
   const Value* items =
       patch.body.root.is_map() ? doc::Lookup(patch.body.root, path.first(depth)) : nullptr;
   if (container == nullptr || items == nullptr || !items->is_list()) return false;
-  return patched.pointer.find("/" + list->key + "/") != std::string::npos &&
+  return patched.pointer.contains("/" + list->key + "/") &&
          std::ranges::none_of(items->as_list(), [&](const Value& item) {
            return item.StringAt("name").empty() ||
                   item.StringAt("name") == container->StringAt("name");
@@ -144,14 +142,13 @@ bool AnyFieldMayRepair(const PatchFields& patch, const InvalidField& invalid,
 bool HoldsFluxVariable(const InvalidField& invalid, const input::Document& object) {
   // The API server copies the name of a Namespace or a Job into labels.
   const std::string field = FieldPattern(invalid.path);
-  const bool is_copy = (object.kind == "Namespace" &&
-                        field.starts_with("/metadata/labels/kubernetes.io/metadata.name/")) ||
-                       (object.kind == "Job" && field.find("/labels/") != std::string::npos &&
-                        field.ends_with("/job-name/"));
-  if (is_copy) return object.name().find("${") != std::string_view::npos;
+  const bool is_copy =
+      (object.kind == "Namespace" &&
+       field.starts_with("/metadata/labels/kubernetes.io/metadata.name/")) ||
+      (object.kind == "Job" && field.contains("/labels/") && field.ends_with("/job-name/"));
+  if (is_copy) return object.name().contains("${");
   const Value* value = doc::Lookup(object.root, invalid.path);
-  return value != nullptr && value->is_string() &&
-         value->as_string().find("${") != std::string_view::npos;
+  return value != nullptr && value->is_string() && value->as_string().contains("${");
 }
 
 // Returns true for a file name such as `job.tmpl.yaml`, which suggests a template for envsubst or a
@@ -194,7 +191,7 @@ bool TransformerMayRepair(const std::set<std::string>& members, const std::strin
   const Value* value = doc::Lookup(object.root, invalid.path);
   if (value == nullptr || !value->is_string()) return false;
   const std::string_view text = value->as_string();
-  if (members.contains("vars") && text.find("$(") != std::string_view::npos) return true;
+  if (members.contains("vars") && text.contains("$(")) return true;
   // A prefix or suffix repairs only the first or last character of a name.
   const bool is_name =
       field == "/metadata/name/" && !text.empty() &&

@@ -108,8 +108,7 @@ bool MayRepeatInChart(const input::Document& object) {
   const doc::Value annotations = FieldAt(object.root, {"metadata", "annotations"});
   return object.name().empty() || !annotations.StringAt("helm.sh/hook").empty() ||
          !annotations.StringAt("argocd.argoproj.io/hook").empty() ||
-         (object.role == input::DocumentRole::kCrd &&
-          object.file.find("templates/") == std::string_view::npos);
+         (object.role == input::DocumentRole::kCrd && !object.file.contains("templates/"));
 }
 
 base::ErrorList RepeatsInHelmOutput(std::vector<input::InputFile> files, bool is_piped) {
@@ -156,8 +155,7 @@ base::ErrorList RepeatsInChart(std::vector<input::InputFile> files) {
 }
 
 base::ErrorList RepeatsInPipedCharts(const input::InputFile& pipe) {
-  if (input::TextWindow start;
-      !start.Open(pipe).ok() || start.text().find("# Source: ") == std::string_view::npos)
+  if (input::TextWindow start; !start.Open(pipe).ok() || !start.text().contains("# Source: "))
     return {};
   return RepeatsInHelmOutput({pipe}, /*is_piped=*/true);
 }

@@ -127,7 +127,7 @@ const std::vector<Violation>& ViolationSearch::Run(CheckResult first) {
     if (!rest_.Remove(current_.path)) break;
     const std::string removed = std::exchange(current_, Evaluate(rest_.root())).path;
     // If the rule now reports the outermost list itself, removing the item has caused that failure.
-    if (current_.is_finding() && current_.path.find('[') == std::string::npos &&
+    if (current_.is_finding() && !current_.path.contains('[') &&
         IsFieldAtOrBelow(removed, current_.path)) {
       AddDetail(path, Digest(rest_.root()));
       break;

@@ -266,7 +266,7 @@ base::Result<std::string> Checkout::PathOf(const std::string& path) const {
 }
 
 std::string Checkout::Shown(std::string text) const {
-  if (prefix_.empty() || text.find(FileNameOf(prefix_)) == std::string::npos) return text;
+  if (prefix_.empty() || !text.contains(FileNameOf(prefix_))) return text;
   const std::string name = revision_ + ":";
   const std::string relative = ShownPath(root());
   // Of several matches at one place, the longest is replaced.

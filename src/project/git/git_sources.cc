@@ -75,7 +75,7 @@ base::Result<void> GitSources::Clone(const std::string& repository, const std::s
   if (!branch.empty()) words.push_back("--branch=" + branch);
   words.insert(words.end(), {"--", repository, target});
   auto cloned = RunTool(words, environment);
-  if (!cloned.ok() && cloned.error().message.find("shallow") != std::string::npos) {
+  if (!cloned.ok() && cloned.error().message.contains("shallow")) {
     std::erase(words, "--depth=1");  // a static file server cannot make shallow clones
     cloned = RunTool(words, environment);
   }

@@ -216,7 +216,7 @@ class SetExpander {
       // Only the part of the repository that the pattern can match is listed.
       const std::string top =
           pattern.substr(0, pattern.rfind('/', pattern.find_first_of("*?[")) + 1);
-      if (top.starts_with('/') || top.find("..") != std::string::npos) continue;
+      if (top.starts_with('/') || top.contains("..")) continue;
       AddMatches(root + "/", top, pattern, are_files, selected);
     }
     std::erase_if(selected, [&](const std::string& path) {

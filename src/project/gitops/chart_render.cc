@@ -195,7 +195,7 @@ class PreparedChart {
       unrendered_policies_ = UnrenderedPolicyTemplates(directory_, shown_, *texts);
     if (!chart_.runs_tests) RemoveTests(*texts, /*is_argo=*/!chart_.is_upgraded);
     const auto stands_in = [](const RenderedText& text) {
-      return text.text.find(ChartStore::kStandInMark) != std::string::npos;
+      return text.text.contains(ChartStore::kStandInMark);
     };
     lacks_dependency_ |= std::erase_if(*texts, stands_in) != 0;
     if (chart_.post_renderers.empty() || texts->empty()) return texts;

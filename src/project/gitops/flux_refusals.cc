@@ -20,7 +20,7 @@
 namespace portcullis::project {
 namespace {
 
-bool MayHaveVariable(std::string_view text) { return text.find("${") != std::string_view::npos; }
+bool MayHaveVariable(std::string_view text) { return text.contains("${"); }
 
 base::Error BuildFailure(const VariableScope& scope, const std::string& cause, std::string hint) {
   base::Error warning(base::ErrorCode::kInvalid,
@@ -59,8 +59,7 @@ bool IsPlainWord(std::string_view text) {
 }
 
 bool HasAnyOf(std::string_view text, std::initializer_list<std::string_view> parts) {
-  return std::ranges::any_of(
-      parts, [text](std::string_view part) { return text.find(part) != std::string_view::npos; });
+  return std::ranges::any_of(parts, [text](std::string_view part) { return text.contains(part); });
 }
 
 bool HasUnusualLineBreak(std::string_view text) {
@@ -94,7 +93,7 @@ bool HasUncertainPattern(std::string_view text) {
 // valid.
 bool IsSimpleKey(std::string_view key) {
   constexpr std::size_t kLongestInGo = 128;
-  return key.size() <= kLongestInGo && key.find('\n') == std::string_view::npos;
+  return key.size() <= kLongestInGo && !key.contains('\n');
 }
 
 // Returns the field's text after substitution, or nullopt if it is not certain how Flux reads it.

@@ -44,7 +44,7 @@ std::optional<std::int64_t> WholeNumber(std::string_view text) {
 // Parses a `targetPath` such as `a.b[0].c`. Returns an empty path if it is malformed.
 doc::Path ParseTargetPath(std::string_view target) {
   constexpr std::int64_t kLargestIndex = 65'536;  // Helm's limit
-  if (target.find("\\[") != std::string_view::npos) return {};
+  if (target.contains("\\[")) return {};
   doc::Path path;
   for (const std::string& part : SplitUnescaped(target, '.')) {
     const std::string key = part.substr(0, part.find('['));

@@ -177,7 +177,7 @@ const VariableScope* FluxVariables::MakeScope(const Release& kustomization) {
   NoteRefusedNames(kustomization.object.document, {"spec", "postBuild", "substitute"}, scope);
   const auto set = [&scope](std::string_view name, std::optional<std::string> value) {
     if (value) std::erase(*value, '\n');
-    if (value && value->find("${") != std::string::npos) value.reset();
+    if (value && value->contains("${")) value.reset();
     scope.values[std::string(name)] = std::move(value);
     scope.certain.emplace(name);
   };
@@ -270,7 +270,7 @@ std::vector<const VariableScope*> FluxVariables::ScopesOf(std::string_view input
 bool HasVariables(const input::Document& document, base::Arena& arena) {
   // The items of a List share one text, which must not be searched once for each of them.
   return document.prefix.empty()
-             ? document.source.text().find("${") != std::string_view::npos
+             ? document.source.text().contains("${")
              : Substitute(document.root, VariableScope(), arena).scope != nullptr;
 }
 

@@ -68,8 +68,7 @@ std::string RepositoryNameIn(std::string_view url) {
 }
 
 bool IsGitOpsGroup(std::string_view api_version) {
-  return api_version.find("fluxcd.") != std::string_view::npos ||
-         api_version.starts_with("argoproj.io/");
+  return api_version.contains("fluxcd.") || api_version.starts_with("argoproj.io/");
 }
 
 }  // namespace

@@ -284,7 +284,7 @@ std::string ArgoEdits(const Value& options, std::string& unsupported) {
       for (const Value& image : value.as_list()) {
         // An asterisk means "keep this part of the kustomization's own entry", which is not
         // supported.
-        if (!image.is_string() || image.as_string().find('*') != std::string_view::npos) {
+        if (!image.is_string() || image.as_string().contains('*')) {
           unsupported = "images";
         } else {
           images.Add(ImageOverride(image.as_string(), arena));

@@ -152,13 +152,12 @@ class SourceFinder {
 
   void AddChange(const PatchedField& field) {
     const std::string& pointer = field.pointer;
-    const bool is_path =
-        pointer.ends_with("/path") && pointer.find("/patches") == std::string::npos;
+    const bool is_path = pointer.ends_with("/path") && !pointer.contains("/patches");
     if (pointer.starts_with("/spec/postBuild")) {
       added_.substitutes = true;
     } else if (is_path || pointer == "/spec/chart/spec/chart") {
       new_paths_.emplace_back(field.value.is_string() ? field.value.as_string() : "*");
-    } else if (pointer.ends_with("/repoURL") || pointer.find("/sourceRef") != std::string::npos) {
+    } else if (pointer.ends_with("/repoURL") || pointer.contains("/sourceRef")) {
       moves_source_ = true;
     } else if (pointer.ends_with("/destination/namespace")) {
       added_.sets_namespace = true;
@@ -245,7 +244,7 @@ std::vector<ReleaseSource> SourcesOf(const input::Document& release,
     for (const Value& source : ArgoSources(spec)) finder.AddArgoSource(source, has_namespace);
   } else {
     const std::string text = json::ToString(spec);
-    const auto has = [&](std::string_view key) { return text.find(key) != std::string::npos; };
+    const auto has = [&](std::string_view key) { return text.contains(key); };
     finder.AddGenerator(
         text, {.changes_objects = release.kind != "ApplicationSet" || has("\"kustomize\":") ||
                                   has("\"plugin\":") || has("\"templatePatch\":"),

@@ -62,7 +62,7 @@ ChartReference ArgoChart(const Value& source) {
   ChartReference chart{std::string(source.StringAt("repoURL")),
                        std::string(source.StringAt("chart")),
                        std::string(source.StringAt("targetRevision"))};
-  if (chart.repository.find("://") == std::string::npos) {
+  if (!chart.repository.contains("://")) {
     chart.repository.insert(0, "oci://");
   } else if (chart.repository.starts_with("oci://")) {
     chart.may_move = true;
@@ -201,7 +201,7 @@ class ReleasePlanner {
 
   void AddFluxKustomization() {
     const std::string_view path = spec_.StringAt("path", ".");
-    if (path.find("${") != std::string_view::npos) {
+    if (path.contains("${")) {
       Unchecked("path-variable",
                 "its path has a variable without a value; pass --flux-var NAME=VALUE");
       return;
@@ -214,8 +214,7 @@ class ReleasePlanner {
     }
     plan_.paths.push_back(
         {directory, FluxEdits(spec_), {}, index_.graph().PartsOf(directory, spec_)});
-    if (plan_.paths.back().edits.find("${") != std::string::npos &&
-        doc::Member(spec_, "postBuild") == nullptr)
+    if (plan_.paths.back().edits.contains("${") && doc::Member(spec_, "postBuild") == nullptr)
       Unchecked("patch-variable", "it patches its manifests with a variable that has no value");
   }
 
@@ -408,7 +407,7 @@ class ReleasePlanner {
 
   bool AddArgoValuesFile(const Value& source, const std::string& file, ReleasePlan::Chart& chart) {
     std::vector<std::string>& files = chart.options.values_files;
-    if (file.find("://") != std::string::npos || file.find_first_of("*?[{") != std::string::npos)
+    if (file.contains("://") || file.find_first_of("*?[{") != std::string::npos)
       return Unchecked("values-file:" + file, "its values file " + file + " is a URL or a pattern");
     for (const Value& other : doc::Items(spec_, "sources")) {
       const std::string prefix = "$" + std::string(other.StringAt("ref")) + "/";

@@ -93,7 +93,7 @@ bool HasOnlyPlainTransformers(const input::InputFile& file) {
 
 bool IsHttpUrl(std::string_view name) {
   const std::string start = go::ToLower(name.substr(0, name.find(':') + 1));
-  return (start == "http:" || start == "https:") && name.find('\n') == std::string_view::npos;
+  return (start == "http:" || start == "https:") && !name.contains('\n');
 }
 
 // Returns true if Kustomize clones this resource with git, even if a directory of that name exists.
@@ -102,8 +102,8 @@ bool IsHttpUrl(std::string_view name) {
 bool IsCloned(std::string_view name) {
   const std::string text = go::ToLower(name);
   const std::size_t at = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-");
-  return text.find("://") != std::string::npos || text.starts_with("git::") ||
-         text.starts_with("github.com/") || text.starts_with("github.com:") ||
+  return text.contains("://") || text.starts_with("git::") || text.starts_with("github.com/") ||
+         text.starts_with("github.com:") ||
          (at != 0 && at != std::string::npos && text[at] == '@' &&
           text.find_first_of("/:") != std::string::npos);
 }
@@ -411,7 +411,7 @@ bool PatchFields::MaySelect(const input::Document& object) const {
   // A base may have added a prefix or a suffix to the name.
   return (is_open(kind) || kind == object.kind) &&
          (is_open(group) || object.api_version.starts_with(group)) &&
-         (is_open(name) || name.find(object.name()) != std::string_view::npos);
+         (is_open(name) || name.contains(object.name()));
 }
 
 std::vector<PatchFields> PatchFieldsOf(const Value& kustomization, const std::string& directory,

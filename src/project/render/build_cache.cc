@@ -56,7 +56,7 @@ bool NamesEnvironmentVariable(const std::string& env_file) {
   const std::string text = FileText(env_file);
   return std::ranges::any_of(base::SplitNonEmpty(text, '\n'), [](std::string_view line) {
     line = go::TrimSpace(line);
-    return !line.empty() && !line.starts_with('#') && line.find('=') == std::string_view::npos;
+    return !line.empty() && !line.starts_with('#') && !line.contains('=');
   });
 }
 
@@ -96,7 +96,7 @@ base::Result<std::string> RunHelmUnlessRefused(const std::string& key, const std
   if (text.ok() || key.empty() || text.error().code != base::ErrorCode::kIo) return text;
   // An error that names a path is not remembered, because it would be wrong for another checkout.
   const auto is_named = [&](const std::string& path) {
-    return text.error().message.find(path) != std::string::npos;
+    return text.error().message.contains(path);
   };
   if (is_named(chart) || std::ranges::any_of(options.values_files, is_named)) return text;
   lock.lock();

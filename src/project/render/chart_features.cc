@@ -113,8 +113,7 @@ base::Result<void> SetBuildMetadata(const std::string& file, const std::string& 
 
 bool IsCustomApi(std::string_view api) {
   const std::string_view group = api.substr(0, api.find('/'));
-  return group.find('.') != std::string_view::npos &&
-         api.find_first_of(", ") == std::string_view::npos &&
+  return group.contains('.') && api.find_first_of(", ") == std::string_view::npos &&
          std::ranges::none_of(schema::kBuiltinKinds,
                               [group](const schema::Kind& kind) { return kind.group == group; });
 }
@@ -178,7 +177,7 @@ ChartFeatures FeaturesOf(const std::string& chart) {
     features.needs_final_newlines |= IsUnendedValuesFile(path, text);
     if (FileNameOf(path) == "values.schema.json") AddValuesSchema(text, features);
     for (const char* name : {".IsUpgrade", ".IsInstall"})
-      features.checks_install_or_upgrade |= text.find(name) != std::string::npos;
+      features.checks_install_or_upgrade |= text.contains(name);
     for (const std::string_view api : ApisQueriedIn(text)) {
       if (IsCustomApi(api)) {
         features.apis.emplace(api);

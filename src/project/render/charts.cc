@@ -191,7 +191,7 @@ base::Result<void> CopyChart(const std::string& chart, const std::string& copy) 
 
 bool ChartReference::IsValid() const {
   const bool is_http = repository.starts_with("https://") || repository.starts_with("http://");
-  return ToString().find("${") == std::string::npos &&
+  return !ToString().contains("${") &&
          (repository.starts_with("oci://") ||
           (is_http && !name.empty() && !version.starts_with("sha256:")));
 }

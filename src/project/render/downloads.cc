@@ -109,7 +109,7 @@ bool IsRefusedByRegistry(const ChartReference& chart, bool plain_http) {
   if (response.status != 401 || !challenge.is_bearer) return IsRefusal(response);
   // Even a public chart needs a token.
   const net::HttpResponse grant =
-      AskServer(challenge.realm + (challenge.realm.find('?') == std::string::npos ? "?" : "&") +
+      AskServer(challenge.realm + (challenge.realm.contains('?') ? "&" : "?") +
                     "service=" + go::UrlEscape(challenge.service, go::UrlPart::kQueryComponent) +
                     "&scope=repository:" + image->repository + ":pull",
                 url);

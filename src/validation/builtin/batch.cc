@@ -169,8 +169,8 @@ void Job(const Node& job) {
 void Schedule(const Node& schedule) {
   if (const std::string error = ScheduleError(schedule.Text()); !error.empty())
     schedule.Invalid(error);
-  if (!HasPart(schedule.Text(), "TZ")) return;
-  if (!HasPart(schedule.Old()["spec"]["schedule"].Text(), "TZ"))
+  if (!schedule.Text().contains("TZ")) return;
+  if (!schedule.Old()["spec"]["schedule"].Text().contains("TZ"))
     return schedule.Invalid("cannot use TZ or CRON_TZ in schedule, use timeZone field instead");
   if (schedule.Root()["spec"]["timeZone"])
     schedule.Invalid("cannot use both timeZone field and TZ or CRON_TZ in schedule");

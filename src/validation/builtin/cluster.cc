@@ -150,7 +150,7 @@ constexpr Rule kCoreClusterRows[] = {{"Event", CoreEvent}, {"Node", NodeObject}}
 
 void SigningRequest(const Node& request) {
   const std::string pem = go::Base64Decode(request.Text()).value_or("");
-  if (!HasPart(pem, "-----BEGIN CERTIFICATE REQUEST-----"))
+  if (!pem.contains("-----BEGIN CERTIFICATE REQUEST-----"))
     request.Report(Reason::kInvalid, {}, "PEM block type must be CERTIFICATE REQUEST");
   // The feature gate CertificateSigningRequestMLDSA is off by default. It does not affect an
   // update, in which the API server keeps the stored request.

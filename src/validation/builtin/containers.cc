@@ -146,7 +146,7 @@ void MountsAndDevices(const Node& container) {
 }
 
 void DevicePath(const Node& path) {
-  if (HasPart(Cat("/", path.Text(), "/"), "/../")) path.Invalid("can not contain backsteps ('..')");
+  if (Cat("/", path.Text(), "/").contains("/../")) path.Invalid("can not contain backsteps ('..')");
 }
 
 void HeaderName(const Node& name) {

@@ -90,7 +90,7 @@ void CapacityRequests(const Node& requests) {
   if (schema::TargetKubernetes() < 38 || requests.IsUnchanged()) return;
   MaxItems<32>(requests);
   for (const Node& amount : requests.Each()) {
-    const Check name_rule = HasPart(amount.name(), "/") ? DeviceAttribute : DeviceIdentifier;
+    const Check name_rule = amount.name().contains("/") ? DeviceAttribute : DeviceIdentifier;
     name_rule(amount.With(amount.name()));
     NonNegative(amount);
   }

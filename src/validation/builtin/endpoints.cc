@@ -25,7 +25,7 @@ void DomainName(const Node& address) {
   if (name.ends_with('.')) name.remove_suffix(1);
   if (const auto messages = schema::ValidateDns1123Subdomain(name); !messages.empty())
     return address.With(name).Invalid(base::Join(messages, ","));
-  if (!HasPart(name, "."))
+  if (!name.contains("."))
     return address.With(name).Invalid(
         "should be a domain with at least two segments separated by dots");
   for (const std::string_view label : base::Split(name, '.')) {

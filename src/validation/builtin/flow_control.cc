@@ -57,9 +57,9 @@ void FlowUrl(const Node& url) {
   const std::string_view path = url.Text();
   if (path.empty()) return url.Invalid("must not be empty");
   if (!path.starts_with('/')) return url.Invalid("must start with slash");
-  if (HasPart(path, " ")) return url.Invalid("must not contain white-space");
-  if (HasPart(path, "//")) return url.Invalid("must not contain double slash");
-  if (HasPart(path.substr(0, path.size() - (path.ends_with("/*") ? 1 : 0)), "*"))
+  if (path.contains(" ")) return url.Invalid("must not contain white-space");
+  if (path.contains("//")) return url.Invalid("must not contain double slash");
+  if (path.substr(0, path.size() - (path.ends_with("/*") ? 1 : 0)).contains("*"))
     url.Invalid("wildcard can only do suffix matching");
 }
 

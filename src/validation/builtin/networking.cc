@@ -10,7 +10,7 @@ namespace {
 
 void HostPattern(const Node& host) {
   const std::string_view text = host.Text();
-  if (!HasPart(text, "*")) return Subdomain(host);
+  if (!text.contains("*")) return Subdomain(host);
   if (text.size() > 253) return host.Invalid("must be no more than 253 characters");
   if (text.starts_with("*.") && schema::IsDns1123Subdomain(text.substr(2))) return;
   host.Invalid(
@@ -33,7 +33,7 @@ void IngressPath(const Node& entry) {
   if (literal || path) AbsolutePath(path);
   if (!literal) return;
   for (const std::string_view part : {"//", "/./", "/../", "%2f", "%2F"}) {
-    if (HasPart(path.Text(), part)) path.Invalid(Cat("must not contain '", part, "'"));
+    if (path.Text().contains(part)) path.Invalid(Cat("must not contain '", part, "'"));
   }
   for (const std::string_view end : {"/..", "/."}) {
     if (path.Text().ends_with(end)) path.Invalid(Cat("cannot end with '", end, "'"));

@@ -19,7 +19,7 @@ constexpr std::string_view kComputeQuotas =
 
 bool IsCpuOrMemory(std::string_view name) { return name == "cpu" || name == "memory"; }
 bool IsNativeResource(std::string_view name) {
-  return !HasPart(name, "/") || HasPart(name, "kubernetes.io/");
+  return !name.contains("/") || name.contains("kubernetes.io/");
 }
 bool CanOvercommit(std::string_view name) {
   return IsNativeResource(name) && !name.starts_with(kHugePages);
@@ -35,7 +35,7 @@ bool IsQuotaResource(std::string_view name) {
 void ResourceName(const Node& name) {
   const std::string_view text = name.Text();
   if (!schema::IsQualifiedName(text)) return QualifiedName(name);
-  if (!HasPart(text, "/") && text != "storage" && !IsQuotaResource(text))
+  if (!text.contains("/") && text != "storage" && !IsQuotaResource(text))
     name.Invalid("must be a standard resource type or fully qualified");
 }
 
@@ -162,7 +162,7 @@ void PodResources(const Node& spec) {
 void HardLimit(const Node& amount) {
   const Node name = amount.With(amount.name());
   ResourceName(name);
-  if (!HasPart(name.Text(), "/") && !IsQuotaResource(name.Text()))
+  if (!name.Text().contains("/") && !IsQuotaResource(name.Text()))
     name.Invalid("must be a standard resource for quota");
   ResourceAmount(amount);
 }
@@ -228,7 +228,7 @@ void LimitType(const Node& item) {
   const Node type = item["type"];
   if (!schema::IsQualifiedName(type.Text())) {
     QualifiedName(type);
-  } else if (!HasPart(type.Text(), "/") &&
+  } else if (!type.Text().contains("/") &&
              !IsOneOf(type.Text(), "Pod Container PersistentVolumeClaim")) {
     type.Invalid("must be a standard limit type or fully qualified");
   }
@@ -324,7 +324,7 @@ void ContainerResourceName(const Node& name) {
   const std::string_view text = name.Text();
   if (IsCpuOrMemory(text) || text == "ephemeral-storage") return;
   ResourceName(name);
-  if (!HasPart(text, "/") && !text.starts_with(kHugePages))
+  if (!text.contains("/") && !text.starts_with(kHugePages))
     name.Invalid("must be a standard resource for containers");
   if (!IsNativeResource(text) && !IsExtendedResource(text))
     name.Invalid("doesn't follow extended resource name standard");

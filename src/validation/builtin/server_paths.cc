@@ -35,7 +35,7 @@ constexpr Respelling kRespellings[] = {
 
 std::string_view ServerPath(std::string_view field, base::Arena& arena) {
   for (const Respelling& row : kRespellings) {
-    if (!HasPart(field, row.needle)) continue;
+    if (!field.contains(row.needle)) continue;
     std::string out;
     if ((*go::Cached(row.pattern))->ReplaceAll(field, row.replacement, true, 2 * field.size(), out))
       field = arena.CopyString(out);

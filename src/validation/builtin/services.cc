@@ -69,9 +69,9 @@ void ClusterAddresses(const Node& spec) {
   for (const Node& item : addresses.Each()) {
     const Node& address = item.index() == 0 ? first : item;
     Ip(address);
-    const bool v6 = HasPart(address.Text(), ":");
+    const bool v6 = address.Text().contains(":");
     const Node family = families.Item(item.index());
-    if (item.index() == 1 && v6 == HasPart(first.Text(), ":"))
+    if (item.index() == 1 && v6 == first.Text().contains(":"))
       addresses.Invalid("may specify no more than one IP for each IP family");
     if (family == (v6 ? "IPv4" : "IPv6"))
       address.Invalid(Cat("expected an ", family.Text(), " value as indicated by `ipFamilies[",

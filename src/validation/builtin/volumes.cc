@@ -124,7 +124,7 @@ void PodCertificate(const Node& certificate) {
     certificate.Required(
         "specify at least one of credentialBundlePath, keyPath, and certificateChainPath");
   for (const Node& annotation : certificate["userAnnotations"].Each()) {
-    if (!HasPart(annotation.name(), "/"))
+    if (!annotation.name().contains("/"))
       annotation.Unnamed()
           .With(annotation.name())
           .Invalid("must be a domain-prefixed key (such as \"acme.io/foo\")");
@@ -173,7 +173,7 @@ void Flocker(const Node& source) {
   if (source.Count() > 1)
     source.With("resource")
         .Invalid("datasetName and datasetUUID can not be specified simultaneously");
-  if (HasPart(source["datasetName"].Text(), "/"))
+  if (source["datasetName"].Text().contains("/"))
     source["datasetName"].Invalid("must not contain '/'");
 }
 
@@ -339,7 +339,7 @@ void SignerName(const Node& name) {
       if (!messages.empty()) break;
     }
   }
-  if (!HasPart(parts[0], "."))
+  if (!parts[0].contains("."))
     name.With(parts[0]).Invalid("should be a domain with at least two segments separated by dots");
   if (name.Text().size() > 571) name.TooLong(571);
 }

@@ -43,7 +43,7 @@ void DefinedGroup(const Node& group) {
   if (group.IsEmpty()) return group.Required();
   const schema::Messages messages = schema::ValidateDns1123Subdomain(group.Text());
   if (!messages.empty()) return group.Invalid(base::Join(messages, ","));
-  if (!HasPart(group.Text(), ".")) group.Invalid("should be a domain with at least one dot");
+  if (!group.Text().contains(".")) group.Invalid("should be a domain with at least one dot");
 }
 
 // Checks that a CRD in a k8s.io or kubernetes.io group has the annotation that says who approved

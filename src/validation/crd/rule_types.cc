@@ -77,7 +77,7 @@ const cel::Type* RuleTypes::FieldType(std::string_view type_name, std::string_vi
   const auto object = objects_.find(type_name);
   if (object == objects_.end()) return nullptr;
   const RuleType* found = object->second->Field(field);
-  if (found == nullptr && bare_keywords_ && field.find("__") == std::string_view::npos)
+  if (found == nullptr && bare_keywords_ && !field.contains("__"))
     found = object->second->Field(cel::EscapeProperty(field));
   return found == nullptr ? nullptr : found->type;
 }

@@ -201,8 +201,7 @@ std::optional<std::string> CelRules::Message(cel::Activation& variables, const N
   }
   if (stopped_) return std::nullopt;
   const std::string_view text = go::TrimSpace(typed.With(result.value).Text());
-  if (text.empty() || text.size() > kMaxMessage || text.find('\n') != std::string_view::npos)
-    return fallback;
+  if (text.empty() || text.size() > kMaxMessage || text.contains('\n')) return fallback;
   return std::string(text);
 }
 

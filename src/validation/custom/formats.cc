@@ -21,12 +21,12 @@ bool Passes(std::string_view text) {
 
 template <char kSeparator>
 bool IsAddress(std::string_view text) {
-  return text.find(kSeparator) != std::string_view::npos && ParseLenientIp(text).has_value();
+  return text.contains(kSeparator) && ParseLenientIp(text).has_value();
 }
 
 std::string Without(std::string_view text, std::string_view characters) {
   std::string out(text);
-  std::erase_if(out, [&](char c) { return characters.find(c) != std::string_view::npos; });
+  std::erase_if(out, [&](char c) { return characters.contains(c); });
   return out;
 }
 
@@ -34,7 +34,8 @@ template <char kVersion>
 bool IsUuid(std::string_view text) {
   if (!Passes<cel::k8s::CheckUuid>(text)) return false;
   const std::string digits = Without(text, "-");
-  return digits[12] == kVersion && (kVersion == '3' || HasPart("89abAB", digits.substr(16, 1)));
+  return digits[12] == kVersion &&
+         (kVersion == '3' || std::string_view("89abAB").contains(digits.substr(16, 1)));
 }
 
 bool IsHostname(std::string_view text) {

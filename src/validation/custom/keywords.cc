@@ -76,7 +76,7 @@ void TypeAndFormat(const Node& node, std::string_view type, std::string_view dec
   const std::string_view found = JsonTypeName(value);
   if (value.is_string() && !HasFormat(node.Text(), format)) WrongType(node, format, node.Text());
   if (value.is_number()) NumberRange(node, type, format);
-  if (type.find(found) != std::string_view::npos) return;
+  if (type.contains(found)) return;
   if (type.empty() && (format.empty() || !node || value.is_string() || value.is_list())) return;
   if (value.is_number() &&
       (type == "number" || (type.starts_with("integer") && IsWhole(AsDouble(value)))))

@@ -100,7 +100,7 @@ bool RequestRecorder::Backlog::Precedes(const JournalEntry& entry) const {
   // If only small entries wait, the journal is full or unavailable. Large ones may just lack room,
   // which is no reason for a small entry about another object to wait.
   return IsLarge(entry) || std::ranges::none_of(entries, IsLarge) ||
-         std::ranges::find(entries, entry.object(), &JournalEntry::object) != entries.end();
+         std::ranges::contains(entries, entry.object(), &JournalEntry::object);
 }
 
 void RequestRecorder::Write(const JournalEntry& entry, bool may_hold, JournalWriter::Done done) {

@@ -69,7 +69,7 @@ Value WithoutLineBreaks(const Value& object, std::string_view field, base::Arena
 bool OwnsLinkLabel(const Value& entry) {
   const Value labels = MapAt(FieldAt(entry, {"fieldsV1", "f:metadata"}), "f:labels");
   return std::ranges::any_of(labels.as_map(), [](const doc::MapEntry& label) {
-    return label.key.as_string().find(kGeneratePrefix) != std::string_view::npos;
+    return label.key.as_string().contains(kGeneratePrefix);
   });
 }
 

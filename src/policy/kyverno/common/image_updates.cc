@@ -54,7 +54,7 @@ doc::Value ScaledDown(doc::Value old_spec, const doc::Value& spec, base::Arena& 
 bool IsPinnedFormOf(std::string_view stored, std::string_view written,
                     const RequestContext& context) {
   const std::size_t digest = stored.find("@sha256:");
-  if (digest == std::string_view::npos || written.find('@') != std::string_view::npos) return false;
+  if (digest == std::string_view::npos || written.contains('@')) return false;
   const std::string_view tagged = stored.substr(0, digest);
   if (tagged == written) return true;
   functions::CanonicalImage parts;

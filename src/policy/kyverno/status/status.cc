@@ -266,8 +266,7 @@ std::vector<ReportedResource> ReportedResources(const doc::Value& policy) {
       ResourcesOfRules(doc::MapAt(SpecOf(policy), "matchConstraints"));
   // Leave out subresources. No scan reads them, and `get` on pods/exec would allow running
   // commands.
-  std::erase_if(
-      out, [](const ReportedResource& one) { return one.resource.find('/') != std::string::npos; });
+  std::erase_if(out, [](const ReportedResource& one) { return one.resource.contains('/'); });
   return out;
 }
 

@@ -30,7 +30,7 @@ void ValidateOneOf(const doc::Value& hook, std::string_view field, const std::st
                    const std::vector<std::string_view>& values, FieldErrors& errors) {
   if (doc::Member(hook, field) == nullptr) return;
   const std::string_view value = hook.StringAt(field);
-  if (std::find(values.begin(), values.end(), value) == values.end()) {
+  if (!std::ranges::contains(values, value)) {
     errors.Unsupported(Child(path, field), value, values);
   }
 }
