@@ -3,8 +3,6 @@
 pre-commit installs a hook with `pip install .`. This backend needs nothing else, so pip contacts no package index.
 """
 
-from __future__ import annotations
-
 import pathlib
 import platform
 import shutil

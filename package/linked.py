@@ -5,7 +5,7 @@ import pathlib
 import re
 import subprocess
 
-# With their licences. The C++ library comes with the compiler.
+# With their licences. The C++ library is none of them, because it comes with the compiler.
 LINKED = {
     "libabsl-dev": "Apache-2.0",
     "libcli11-dev": "BSD-3-Clause",
@@ -18,10 +18,9 @@ LINKED = {
     "curl": "curl",
 }
 ELSEWHERE = {"libsimde-dev": "MIT"}  # in builds for other machines than x86-64
-# The packages that differ between releases of Debian, and the name of the C++ library.
-IN_DEBIAN_12 = {"node-llhttp": "MIT"}, "libstdc++-12-dev"
-IN_DEBIAN_13 = {"libllhttp-dev": "MIT", "libzstd-dev": "BSD-3-Clause"}, "libstdc++-14-dev"
-LIBSTDCXX_LICENCE = "GPL-3.0-or-later WITH GCC-exception-3.1"
+# The packages that differ between releases of Debian.
+IN_DEBIAN_12 = {"node-llhttp": "MIT"}
+IN_DEBIAN_13 = {"libllhttp-dev": "MIT", "libzstd-dev": "BSD-3-Clause"}
 IMAGE_DATA = ("ca-certificates", "tzdata")  # the image has their files
 
 
@@ -30,11 +29,9 @@ def apt_name(name: str) -> str:
     return "libcurl4-openssl-dev" if name == "curl" else name
 
 
-def licences(architecture: str, libraries: pathlib.Path | None) -> dict[str, str]:
-    """`libraries`: the folder of package/sysroot, in a cross build."""
-    of_release, libstdcxx = IN_DEBIAN_12 if debian_version().startswith("12") else IN_DEBIAN_13
-    compiler = libstdcxx + (f"-{architecture}-cross" if libraries else "")
-    return {**LINKED, **of_release, **({} if architecture == "amd64" else ELSEWHERE), compiler: LIBSTDCXX_LICENCE}
+def licences(architecture: str) -> dict[str, str]:
+    of_release = IN_DEBIAN_12 if debian_version().startswith("12") else IN_DEBIAN_13
+    return {**LINKED, **of_release, **({} if architecture == "amd64" else ELSEWHERE)}
 
 
 @functools.cache

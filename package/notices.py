@@ -17,6 +17,10 @@ also download it with `apt-get source NAME=VERSION`.
 
 {packages}
 
+It also contains the runtime libraries of GCC (https://gcc.gnu.org), under
+version 3 of the GNU General Public License with the GCC Runtime Library
+Exception 3.1.
+
 The GNU C Library is linked statically, under the GNU Lesser General Public
 License. You may modify it and link Portcullis with your version. To do so,
 build and install its Debian package, and run `./dev build` in a new checkout
