@@ -27,8 +27,9 @@ jobs:
           fetch-depth: 0 # the linters find new files in the history
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0; actionlint is installed with it
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0; the toolchain and actionlint are installed with it
         with: {init-shell: none}
+      - run: tools/install_toolchain
       - run: .ci/run format
   checks:
     needs: format
@@ -56,9 +57,10 @@ jobs:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-go@924ae3a1cded613372ab5595356fb5720e22ba16 # v6.5.0
-        with: {go-version: '1.26', cache: false}
-      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0; the tests install Helm with it
+        with: {go-version: '1.27', cache: false}
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0; the toolchain and Helm are installed with it
         with: {init-shell: none}
+      - run: tools/install_toolchain
       # Only the part `cluster` builds all of these programs, so only it may save them.
       - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         if: matrix.part == 'cluster' && !inputs.command

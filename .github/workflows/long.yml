@@ -31,12 +31,12 @@ jobs:
           - {name: a real node, cache: cluster, command: ./dev e2e node && ./dev e2e installers:--from-release}
           - {name: Kubernetes 1.30, cache: cluster, command: PORTCULLIS_KUBERNETES=1.30 ./dev e2e}
           - {name: Kubernetes 1.34, cache: cluster, command: PORTCULLIS_KUBERNETES=1.34 ./dev e2e}
-          - {name: clang and libc++, cache: libcxx, command: apt-get install -y libc++-19-dev libc++abi-19-dev make python3-six unicode-data && tools/check_libcxx}
+          - {name: clang and libc++, cache: libcxx, command: apt-get install -y libc++-22-dev libc++abi-22-dev make python3-six unicode-data && tools/check_libcxx}
           - {name: ASan and UBSan, cache: sanitized, command: ./dev sanitized}
           - {name: all hollow reviews, cache: sanitized, command: ./dev sanitized other/fuzz && build/asan/bin/hollow_replay all}
-          - {name: arm64 under emulation, cache: arm64, command: ./dev package arm64 --test}
+          - {name: arm64 under emulation, cache: arm64, command: tools/install_toolchain arm64 && ./dev package arm64 --test}
           - {name: each file compiled alone, cache: plain, command: cmake --preset plain && cmake --build build/plain --target portcullis}
-          - {name: pip with a Git URL, cache: pip, command: "apt-get install -y python3-venv && python3 -m venv build/pip && build/pip/bin/pip install git+file://$PWD && build/pip/bin/portcullis version"}
+          - {name: pip with a Git URL, cache: pip, command: "python3 -m venv build/pip && build/pip/bin/pip install git+file://$PWD && build/pip/bin/portcullis version"}
           - {name: the site, cache: site, command: ./dev docs --test}
           - {name: ThreadSanitizer, cache: threads, command: ./dev tsan}
           - {name: controllers under ASan, cache: sanitized, command: ./dev e2e asan}

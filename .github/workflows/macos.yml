@@ -28,8 +28,8 @@ jobs:
         with:
           environment-name: portcullis
           create-args: >-
-            -c conda-forge cxx-compiler cmake ninja pkg-config libabseil cli11 libcurl re2 openssl libuv yaml llhttp zlib simde
-            gtest simdjson python pyyaml jsonschema
+            -c conda-forge cxx-compiler cmake=4.4 ninja pkg-config libabseil cli11 libcurl re2 openssl libuv yaml llhttp zlib simde
+            gtest simdjson python=3.15 pyyaml jsonschema pytest
       - name: Build
         env:
           MACOSX_DEPLOYMENT_TARGET: "13.3"

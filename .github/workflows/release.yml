@@ -32,8 +32,9 @@ jobs:
         run: apt-get install -y --no-install-recommends ca-certificates git gh bzip2
       - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
         with: {persist-credentials: false}
-      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0; Helm and cosign are installed with it
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0; the toolchain, Helm and cosign are installed with it
         with: {init-shell: none}
+      - run: tools/install_toolchain && tools/install_toolchain arm64
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE" # the executable names its commit
       - name: Check that the tag is the version
         run: grep -qF "project(portcullis VERSION ${GITHUB_REF_NAME#v} " CMakeLists.txt
@@ -83,7 +84,10 @@ jobs:
     steps:
       - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
         with: {persist-credentials: false}
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with: {environment-name: site, create-args: -c conda-forge python=3.15}
       - run: ./dev docs
+        shell: bash -el {0} # activates the environment
       - uses: actions/upload-pages-artifact@56afc609e74202658d3ffba0e8f6dda462b719fa # v3.0.1
         with: {path: build/site}
       - uses: actions/deploy-pages@d6db90164ac5ed86f2b6aed7e0febac5b3c0c03e # v4.0.5

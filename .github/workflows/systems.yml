@@ -4,7 +4,7 @@ on:
   schedule:
     - cron: "7 4 * * 1"
   pull_request:
-    paths: [dev, CMakeLists.txt, CMakePresets.json, "cmake/**", package/curl-source, .github/workflows/systems.yml]
+    paths: [dev, CMakeLists.txt, CMakePresets.json, "cmake/**", package/curl-source, tools/install_toolchain, .github/workflows/systems.yml]
   workflow_dispatch:
 
 permissions:
@@ -26,12 +26,15 @@ jobs:
         shell: bash # with pipefail
     steps:
       - name: Install what the checkout needs
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git bzip2
       - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
         with:
           fetch-depth: 0
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with: {init-shell: none}
+      - run: tools/install_toolchain
       - run: ./dev demo 2>&1 | tee "$RUNNER_TEMP/output"
       - run: ./dev test 2>&1 | tee -a "$RUNNER_TEMP/output"
       - name: Check that the compiler, the linker and CMake did not warn
