@@ -1,7 +1,7 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Converts the conformance cases of a cel-spec checkout to JSON: convert_cel_spec.py CHECKOUT OUTPUT
 
-Needs protoc and Python's protobuf package (Debian: protobuf-compiler, libprotobuf-dev, python3-protobuf).
+Needs protoc and Python's protobuf package, which `./dev suites` installs.
 """
 
 import importlib

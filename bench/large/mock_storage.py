@@ -25,7 +25,7 @@ class Entry:
     text: Callable[[bool], bytes]  # returns the JSON, or only its metadata if given True
 
     @staticmethod
-    def of(document: Json) -> "Entry":
+    def of(document: Json) -> Entry:
         whole = encode(document)
         return Entry(
             document["metadata"].get("labels") or {},

@@ -63,7 +63,7 @@ class Connection(socketserver.StreamRequestHandler):
                 headers = {name.lower(): value.strip() for name, _, value in (line.partition(":") for line in lines)}
                 headers.pop("accept-encoding", None)  # bytes are counted uncompressed
                 self.serve(Request(words[0], words[1], headers, self.rfile.read(int(headers.get("content-length", 0)))))
-        except (OSError, http.client.HTTPException):
+        except OSError, http.client.HTTPException:
             self.upstream.close()
         else:
             self.server.unused.append((time.monotonic(), self.upstream))

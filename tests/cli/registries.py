@@ -223,7 +223,7 @@ def running_registry() -> Iterator[Registry]:
 class Request(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True
-    server: "Front"
+    server: Front
 
     def log_message(self, *_: Any) -> None:
         pass

@@ -91,7 +91,7 @@ class Replica(serving.Server):
         try:
             response = self.ask(obj, path)
             result.allowed = response.get("allowed")
-        except (OSError, http.client.HTTPException):
+        except OSError, http.client.HTTPException:
             result.problem, response = "the server has ended or hangs", None
         with contextlib.suppress(OSError, IndexError):  # a process that has ended shows no usage
             result.mebibytes, result.seconds = (now - then for now, then in zip(self.usage(), before, strict=True))

@@ -191,7 +191,8 @@ class Targets(unit.Case):
 
     def copy_dev(self):
         """Returns an environment in which the copy builds and installs nothing."""
-        self.write("dev", (ROOT / "dev").read_text())
+        for name in "dev", ".python-version", "tests/requirements.txt":
+            self.write(name, (ROOT / name).read_text())
         programs = {
             "tests/run_all": 'case "$*" in *--targets*) echo one two ;; *) echo "tests $*" ;; esac',
             "stubs/cmake": 'echo "cmake $*"',

@@ -4,7 +4,6 @@ A copy of ./dev runs with stubs for apt and sudo, so nothing is installed. The r
 """
 
 import json
-import os
 import pathlib
 import re
 import shutil
@@ -14,6 +13,8 @@ from tally import ROOT
 
 IS_DEBIAN = "ID=debian" in pathlib.Path("/etc/os-release").read_text().splitlines()
 PROGRAMS = "bash cat chmod cmake cut dirname env flock git grep mkdir mktemp nice ninja rm sed setsid sha256sum sort tail tee touch ln"
+PYTHON = "python" + (ROOT / ".python-version").read_text().strip()
+COPIED = "dev CMakePresets.json .python-version .ci/run tests/harness/stages tests/requirements.txt tools/lint/requirements.txt"
 STUBS = {
     "id": 'echo "${USER_ID:-1000}"',
     "uname": 'if [ "$1" = -m ]; then echo x86_64; else echo "${SYSTEM:-Linux}"; fi',
@@ -22,7 +23,7 @@ STUBS = {
     "apt-cache": "echo; echo Version: 1",
     "sudo": 'unset DEBIAN_FRONTEND; exec "$@"',  # as the real one does by default
     "docker-registry": "",
-    "python3": 'mkdir -p "$3/bin" && echo "#!/bin/sh" >"$3/bin/pip" && chmod +x "$3/bin/pip"',  # python3 -m venv DIRECTORY
+    PYTHON: 'mkdir -p "$3/bin" && echo "#!/bin/sh" >"$3/bin/pip" && chmod +x "$3/bin/pip"',  # python -m venv DIRECTORY
 }
 SCRIPTS = {
     "examples/demo": "echo demo ran",
@@ -34,7 +35,7 @@ SCRIPTS = {
     "tools/note_edits": "",
 }
 # With `has-curl` it is as if libcurl had been built. Without it, the real module fails to get the source.
-PROJECT = f"""cmake_minimum_required(VERSION 3.25)
+PROJECT = f"""cmake_minimum_required(VERSION 4.4)
 project(a NONE)
 option(PORTCULLIS_STATIC "" OFF)
 option(PORTCULLIS_TESTS "" OFF)
@@ -57,8 +58,8 @@ class Machine(unit.Case):
         for name, text in ({f"bin/{name}": text for name, text in STUBS.items()} | SCRIPTS).items():
             self.write_script(name, text)
         for name in PROGRAMS.split():
-            (self.directory / "bin" / name).symlink_to(shutil.which(name, path=os.defpath) or shutil.which(name))
-        for name in "dev", "CMakePresets.json", ".ci/run", "tests/harness/stages", "tools/lint/requirements.txt":
+            (self.directory / "bin" / name).symlink_to(shutil.which(name))
+        for name in COPIED.split():
             (self.directory / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(ROOT / name, self.directory / name)
         self.write("CMakeLists.txt", PROJECT)
@@ -121,6 +122,17 @@ class Packages(Machine):
         for program in "flock", "ninja", "cmake":
             self.remove(f"bin/{program}")
             self.run_command("./dev build", f"needs {program}", "docs/install.md", status=1)
+
+    def test_a_missing_python_is_named(self):
+        self.remove(f"bin/{PYTHON}")
+        self.run_command("./dev test", f"needs {PYTHON}", "docs/install.md", status=1)
+
+    def test_an_interrupted_installation_of_python_packages_is_repeated(self):
+        self.write_script(f"bin/{PYTHON}", STUBS[PYTHON].replace("#!/bin/sh", "#!/bin/false"))
+        self.run_command("./dev test", status=1, absent="passed")
+        self.write_script(f"bin/{PYTHON}", STUBS[PYTHON].replace("#!/bin/sh", "#!/bin/sh\necho pip ran"))
+        self.run_command("./dev test", "pip ran", "1 passed")
+        self.run_command("./dev test", "1 passed", absent="pip ran")
 
     def test_a_failed_configuration_points_to_the_manual_and_does_not_last(self):
         self.run_command("./dev build")
@@ -190,4 +202,4 @@ class Container(Machine):
         self.assertEqual(re.findall(r"^USER (.*)", recipe, re.M), [settings["remoteUser"]])
         (image,) = re.findall(r"^FROM (.*)", recipe, re.M)
         self.assertIn(f"container: {image}\n", (ROOT / ".github/workflows/release.yml").read_text())
-        self.run_command(settings["postCreateCommand"], "with apt: g++ shellcheck\n", MISSING="g++ shellcheck")
+        self.run_command(settings["postCreateCommand"], "with apt: mold shellcheck\n", MISSING="mold shellcheck")

@@ -33,5 +33,5 @@ def run_test(name, test, *arguments, log=lambda: ""):
     """An exception fails this test, and the script goes on. `log` returns more text for that failure."""
     try:
         test(*arguments)
-    except (Exception, SystemExit):
+    except Exception, SystemExit:
         check(name, False, traceback.format_exc() + log())

@@ -14,7 +14,7 @@ import subprocess
 
 BUILD = pathlib.Path("build/lint")
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "portcullis/lint-passes"
-CLANG_VERSION = 22 if shutil.which("clang-tidy-22") else 19  # whichever ./dev has installed
+CLANG_VERSION = 22
 JOBS = int(os.environ.get("PORTCULLIS_JOBS", "1"))
 
 
@@ -27,7 +27,7 @@ def compiler_flags() -> list[str]:
         for word in shlex.split(entry["command"].replace("-isystem ", "-isystem")):
             if word.startswith(("-I", "-isystem", "-D")):
                 flags[word.split("=")[0]] = word
-    return ["-std=c++20", "-w", *flags.values()]
+    return ["-std=c++23", "-w", *flags.values()]
 
 
 def files_read_by(names: list[str]) -> dict[str, list[str]]:

@@ -117,7 +117,7 @@ def play(number: int, name: str, kind: type[Scene], fault: Fault) -> None:
             check_recovery(f"{name}: it recovers", scene)
             scene.rotate()
             check_recovery(f"{name}: it follows a new CA and token", scene)
-    except (Exception, SystemExit):
+    except Exception, SystemExit:
         check(name, False, traceback.format_exc())
 
 

@@ -258,7 +258,7 @@ def outages_after_a_migration(release):
         dashboard(release.prometheus)  # it shows the alert too
         apply(SETTINGS)
     with release.outage("KyvernoRunning", "ControllersPaused") as is_noticed:
-        now = datetime.datetime.now(datetime.timezone.utc)
+        now = datetime.datetime.now(datetime.UTC)
         apply(kyverno_lease(now, "shop"))
         is_noticed()
         check(

@@ -30,16 +30,12 @@ SUITES = {
 }
 
 
-def answers(
-    suite: str, engine: Engine, inputs: list[Json], crds: pathlib.Path | None = None
-) -> Generator[Json, None, None]:
+def answers(suite: str, engine: Engine, inputs: list[Json], crds: pathlib.Path | None = None) -> Generator[Json]:
     """Of an engine in a new cluster."""
     if not inputs:
         return
     with new_cluster(crds, SUITES[suite].enforces_rbac) as cluster, contextlib.suppress(GeneratorExit):
-        with contextlib.closing(
-            cast(Generator[Json, None, None], SUITES[suite].play(cluster, engine, inputs))
-        ) as played:
+        with contextlib.closing(cast(Generator[Json], SUITES[suite].play(cluster, engine, inputs))) as played:
             for count, record in enumerate(played, 1):
                 if count % 500 == 0 or count == len(inputs):
                     print(

@@ -44,7 +44,7 @@ class Batch:
             try:
                 while concurrent.futures.wait(running, timeout=1).not_done:
                     self.stop_runaways()
-            except (SystemExit, KeyboardInterrupt):
+            except SystemExit, KeyboardInterrupt:
                 self.observer.is_interrupted = True
                 raise
             for one in running:

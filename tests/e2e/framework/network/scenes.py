@@ -37,7 +37,7 @@ def add_address(address: str) -> None:
 class Replica(Webhook):
     """Has the scene's resolv.conf and environment."""
 
-    def __init__(self, scene: "Scene", policies: list[Object], *flags: str) -> None:
+    def __init__(self, scene: Scene, policies: list[Object], *flags: str) -> None:
         self.scene = scene
         super().__init__(scene.registry, [LOCAL_POLICY, *policies], *flags)
 

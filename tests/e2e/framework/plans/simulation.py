@@ -115,7 +115,7 @@ class Simulation(threading.Thread):
                 self.cluster.create(OWN_WEBHOOKS, dry=False)
                 self.cluster.patch(OWN_WEBHOOKS, {"metadata": {"annotations": mode}})
         if self.running("portcullis-controllers.") and self.rounds % 4 == 0:
-            now = datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
+            now = datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
             self.cluster.patch(
                 self.lease("portcullis-controllers"), {"spec": {"holderIdentity": "pod", "renewTime": now}}
             )

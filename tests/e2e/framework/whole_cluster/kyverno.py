@@ -43,7 +43,7 @@ class Kyverno:
         parser.add_argument("--kyverno-release", default="kyverno", metavar="NAME")
 
     @staticmethod
-    def of(arguments: argparse.Namespace) -> "Kyverno | None":
+    def of(arguments: argparse.Namespace) -> Kyverno | None:
         return arguments.kyverno and Kyverno(arguments.kyverno, arguments.kyverno_namespace, arguments.kyverno_release)
 
 
