@@ -42,7 +42,7 @@ def make_keys(folder):
     new_key = "-newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes"  # much cheaper than RSA to make and to sign with
     openssl("ecparam -name prime256v1 -genkey -noout -out sa.key")
     openssl(f"req -x509 {new_key} -days 3650 -keyout apiserver.key -out apiserver.crt -subj /CN=apiserver -addext subjectAltName=DNS:localhost,IP:127.0.0.1")
-    openssl(f"req -x509 {new_key} -days 3650 -keyout ca.key -out ca.crt -subj /CN=oracle-ca")
+    openssl(f"req -x509 {new_key} -days 3650 -keyout ca.key -out ca.crt -subj /CN=oracle-ca -addext keyUsage=keyCertSign")
     openssl(f"req {new_key} -keyout hook.key -out hook.csr -subj /CN=hook")
     openssl("x509 -req -in hook.csr -CA ca.crt -CAkey ca.key -CAcreateserial -days 3650 -extfile ext -out hook.crt")
 
