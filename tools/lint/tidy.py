@@ -14,6 +14,8 @@ UNIT_FILES = 120
 # These files are checked alone: performance-unnecessary-value-param searches the whole unit for each finding, and
 # has many findings in CLI11's header.
 ALONE = {"src/cli/args/parser.cc"}
+# These parts of a directory define the same names as the rest. Finding that out by halving would take minutes.
+APART = [f"tests/simulation/({names})" for names in ("judge/", "main|play", "race_", r"promise_|\w+_examples")]
 
 
 def check_together(names: list[str], passes: Passes) -> str:
@@ -47,7 +49,8 @@ def units(names: list[str]) -> list[list[str]]:
     """Group the files into translation units. Small libraries have separate namespaces, so they can share one."""
     groups: dict[tuple[str, ...], list[str]] = {}
     for name in names:
-        groups.setdefault((name,) if name in ALONE else pathlib.Path(name).parts[:2], []).append(name)
+        part = name if name in ALONE else next((pattern for pattern in APART if re.match(pattern, name)), None)
+        groups.setdefault((part,) if part else pathlib.Path(name).parts[:2], []).append(name)
     shared: list[list[str]] = []
     for key in [key for key in groups if key[0] == "src"]:
         if not shared or len(shared[-1]) + len(groups[key]) > UNIT_FILES:
