@@ -20,7 +20,7 @@ SWEPT = [
         for scope in ("", "namespaced")
         for kind in ("validating", "mutating", "generating", "imagevalidating")
     ),
-    *(f"/api/v1/namespaces/default/{kind}" for kind in ("pods", "configmaps", "secrets")),
+    *(f"/api/v1/namespaces/default/{kind}" for kind in ("pods", "configmaps", "secrets", "limitranges")),
     "/api/v1/namespaces",
 ]
 
