@@ -34,11 +34,6 @@ inline std::string RuleOf(const Value& object) {
   const std::string_view name = MetadataField(object, "name");
   return std::string(name.substr(0, name.find('-')));
 }
-// "ConfigMap shop/web", as the backlog has it.
-inline std::string Described(const Value& object) {
-  return Fill("%1 %2/%3", {object.StringAt("kind"), MetadataField(object, "namespace"),
-                           MetadataField(object, "name")});
-}
 
 }  // namespace portcullis::simulation
 
