@@ -9,7 +9,15 @@ from collections.abc import Iterator
 from framework import programs
 from framework.whole_cluster.control_plane import ControlPlane, Object, eventually, flags, path_of
 
+import yaml
+
 SUITE_SECONDS = 400
+# The suites that apply a clone which they mean to assert, each with the file of that clone.
+APPLIED_CLONES = {
+    "generate/foreach/existing/cpol-clone-sync-create": "3-1-cloned-target.yaml",
+    "generate/foreach/clusterpolicy/clone/sync/cpol-clone-sync-create-delete-source": "4-1-cloned-target.yaml",
+    "generate/foreach/clusterpolicy/clone/sync/cpol-clone-sync-update-source": "4-1-cloned-target.yaml",
+}
 CONFIG = "/api/v1/namespaces/kyverno/configmaps/kyverno"
 # In the order of removal: a leftover policy may deny the deletion of other objects.
 SWEPT = [
@@ -86,8 +94,19 @@ def shorten_sleeps(suite: pathlib.Path, seconds: float) -> None:
     )
 
 
+def assert_before_applying(suite: pathlib.Path, file: str) -> None:
+    path = suite / "chainsaw-test.yaml"
+    test = yaml.safe_load(path.read_text())
+    operation = {"apply": {"file": file}}
+    operations = next(step["try"] for step in test["spec"]["steps"] if operation in step.get("try", []))
+    operations.insert(operations.index(operation), {"assert": {"file": file}})
+    path.write_text(yaml.safe_dump(test))
+
+
 def play(cluster: ControlPlane, suite: str, timeout: int | None, server_log: pathlib.Path) -> str:
     """Why the suite failed; empty if it passed."""
+    if suite in APPLIED_CLONES:
+        assert_before_applying(cluster.work / "suites" / suite, APPLIED_CLONES[suite])
     # Upstream waits up to 3 s. With no delay, cleanup can outrun the watch that removes a deleted policy.
     options: Object = {"cleanup-delay": "100ms", "exec-timeout": "30s", "fast-namespace-deletion": "true"}
     config = cluster.work / "suites" / suite.split("/")[0] / ".chainsaw.yaml"

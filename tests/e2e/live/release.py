@@ -23,9 +23,10 @@ class Release:
         self.usage = cluster.run(stage.BINARY, "serve", "--help")
 
     def use_flags(self, wanted: tuple[str, ...], extra: list[str]) -> None:
-        """Rolls the server out with the chart's flags, `extra`, and those of `wanted` that it has."""
+        """Rolls the server out with the chart's flags, `extra`, and those of `wanted` that it has, which replace the chart's."""
+        replaced = {flag.split("=")[0] for flag in wanted}
         arguments = [
-            *self.containers[0]["args"],
+            *(word for word in self.containers[0]["args"] if word.split("=")[0] not in replaced),
             *(flag for flag in wanted if flag.split("=")[0] in self.usage),
             *extra,
         ]

@@ -13,7 +13,7 @@ ADMISSION = {"-", "status", "autogen-status", "policy-validation", "webhook-name
 
 @dataclasses.dataclass(frozen=True, order=True)
 class Suite:
-    flags: tuple[str, ...]  # that Kyverno needs for it
+    flags: tuple[str, ...]  # that the server needs for it
     name: str
 
 

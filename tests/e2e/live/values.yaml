@@ -9,7 +9,7 @@ lookUp: [configmaps, secrets, pods, services, serviceaccounts, nodes, namespaces
 parameters: [rules.example.com/nameconstraints] # two suites grant nothing, but expect no condition beside Ready
 userRoles: true
 controllers:
-  deletionGracePeriod: 0s # the suites expect deletions at once
+  deletionGracePeriod: 0s # the suites expect deletions at once; see README.md
   reports: {enabled: true}
   events: {enabled: true}
   generate:
