@@ -6,7 +6,9 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <iterator>
 #include <string>
+#include <vector>
 
 #include <algorithm>
 #include "base/progress_counter.h"
@@ -66,9 +68,20 @@ void EndOnSignalsAsProcessOne() {
   }
 }
 
+// Returns the git URLs that FetchGitSources will clone.
+std::vector<std::string> GitUrlsOf(Args& args) {
+  std::vector<std::string> urls;
+  if (args.run == nullptr || !args.clones) return urls;
+  for (const std::vector<std::string>* paths : ClonablePathsOf(args))
+    std::ranges::copy_if(*paths, std::back_inserter(urls), project::IsGitUrl);
+  for (Args& environment : args.environments) urls.append_range(GitUrlsOf(environment));
+  return urls;
+}
+
 // Replaces git URLs with the paths of their clones.
 base::Result<void> FetchGitSources(Args& args, project::GitSources& sources) {
   if (args.run == nullptr || !args.clones) return {};
+  PC_TRY(sources.CheckLogin(GitUrlsOf(args)));
   if (args.apply.fix && !args.apply.dry_run &&
       std::ranges::any_of(args.resources, project::IsGitUrl))
     return base::Error(base::ErrorCode::kInvalid,

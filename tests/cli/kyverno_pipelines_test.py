@@ -12,6 +12,7 @@ import yaml
 
 class PrivateRepository(http.server.SimpleHTTPRequestHandler):
     def do_GET(self):
+        self.server.requests.append(self.path)
         if self.headers["Authorization"] == "Basic " + base64.b64encode(b"ci:token").decode():
             super().do_GET()
         else:
@@ -27,6 +28,16 @@ class Pipelines(Scenario):
         self.write("p/policy.yaml", PINNED)
         self.write("p/app.yaml", pod(image="app:latest"))
 
+    def serve_repositories(self):
+        server = http.server.ThreadingHTTPServer(
+            ("127.0.0.1", 0), functools.partial(PrivateRepository, directory=self.root)
+        )
+        server.requests = []
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        return server
+
     def test_git_urls(self):
         self.cli("create test -p policy.yaml -r app.yaml --fail pinned,main,web,default,Pod -o p/kyverno-test.yaml", 0)
         for command in ("init -qb main", "add .", "commit -qm strict", "checkout -qb lax"):
@@ -34,12 +45,7 @@ class Pipelines(Scenario):
         self.write("p/policy.yaml", validating("pinned", "true"))
         for command in ("commit -qam lax", "clone -q --bare . team/repo", "-C team/repo update-server-info"):
             self.git(command)
-        server = http.server.ThreadingHTTPServer(
-            ("127.0.0.1", 0), functools.partial(PrivateRepository, directory=self.root)
-        )
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        self.addCleanup(server.server_close)
-        self.addCleanup(server.shutdown)
+        server = self.serve_repositories()
         url, login = f"http://127.0.0.1:{server.server_port}/team/repo", "--username ci --password token"
         for suffix, status in (
             ("", 1),
@@ -59,6 +65,26 @@ class Pipelines(Scenario):
         self.cli(f"apply p -r {url} --fix", 2, "--fix")
         self.write("portcullis.yaml", {"policies": [f"file://{self.root}/team/repo//p"]})
         self.cli("apply -r p/app.yaml", 1)
+
+    def test_a_git_login_goes_to_only_one_server(self):
+        for command in (
+            "init -qb main",
+            "add .",
+            "commit -qm all",
+            "clone -q --bare . a/b",
+            "-C a/b update-server-info",
+        ):
+            self.git(command)
+        servers = [self.serve_repositories(), self.serve_repositories()]
+        own, other = (f"http://127.0.0.1:{server.server_port}" for server in servers)
+        login = "--username ci --password token"
+        self.cli(f"apply {own}/a/b -r {other}/a/b {login}", 2, own, other, "credential helper")
+        self.cli(f"apply {own}/a/b -r {other.replace('//', '//ci:hunter2@')}/a/b {login}", 2, other, absent="hunter2")
+        environments = {"prod": {"resources": ["p/app.yaml"], "policies": [f"{other}/a/b"]}}
+        self.write("portcullis.yaml", {"policies": [f"{own}/a/b"], "environments": environments})
+        self.cli(f"apply {login}", 2, own, other)
+        self.assertEqual([server.requests for server in servers], [[], []])
+        self.cli(f"apply {own}/a/b -r file://{self.root}/a/b//p/app.yaml --no-config {login}", 1, "fail: 1")
 
     def test_generated_exceptions_exempt_only_the_failures(self):
         standards = classic("standards", validate={"podSecurity": {"level": "restricted", "version": "latest"}})

@@ -3,12 +3,16 @@
 #include <algorithm>
 #include <cstddef>
 #include <filesystem>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "base/join.h"
+#include "base/strings.h"
 #include "go/encoding.h"
+#include "go/url.h"
 #include "input/files.h"
 #include "input/source_names.h"
 #include "project/system/process.h"
@@ -53,6 +57,22 @@ bool IsGitUrl(std::string_view path) {
                              [path](std::string_view scheme) { return path.starts_with(scheme); });
 }
 
+base::Result<void> GitSources::CheckLogin(std::span<const std::string> urls) const {
+  if (!options_.has_login()) return {};
+  std::set<std::string> servers;
+  for (const std::string& url : urls) {
+    const base::Result<go::Url> parsed = go::ParseUrl(url);
+    if (!parsed.ok()) return GitSourceError(url, "it is not a valid URL");
+    if (parsed->scheme == "https" || parsed->scheme == "http")
+      servers.insert(parsed->scheme + "://" + base::Lower(parsed->host));
+  }
+  if (servers.size() <= 1) return {};
+  return base::Error(
+      base::ErrorCode::kInvalid,
+      "--username and --password are for one server, but the git URLs name several (" +
+          base::Join(servers) + "); give the logins to a credential helper of Git instead");
+}
+
 base::Result<void> GitSources::Clone(const std::string& repository, const std::string& branch,
                                      const std::string& target) const {
   std::vector<std::string> environment = {"GIT_TERMINAL_PROMPT=0"};
@@ -64,7 +84,7 @@ base::Result<void> GitSources::Clone(const std::string& repository, const std::s
                                     "http.lowSpeedLimit=1",
                                     "-c",
                                     "http.lowSpeedTime=60"};
-  if (!options_.password.empty() || !options_.username.empty()) {
+  if (options_.has_login()) {
     environment.push_back("PORTCULLIS_GIT_HEADER=Authorization: Basic " +
                           go::Base64Encode(options_.username + ":" + options_.password));
     words.insert(words.end(), {"--config-env=http.extraHeader=PORTCULLIS_GIT_HEADER", "-c",

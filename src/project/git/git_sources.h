@@ -5,6 +5,7 @@
 // directory (docs/gitops.md). Not thread-safe.
 
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -18,6 +19,8 @@ struct GitOptions {
   std::string branch;
   std::string username;  // for HTTP basic authentication
   std::string password;
+
+  bool has_login() const { return !username.empty() || !password.empty(); }
 };
 
 bool IsGitUrl(std::string_view path);
@@ -26,6 +29,9 @@ class GitSources {
  public:
   explicit GitSources(GitOptions options) : options_(std::move(options)) {}
 
+  // Fails if GitOptions has a login and these URLs name several HTTP servers, because one server
+  // would get the password of another. Call it before Fetch.
+  base::Result<void> CheckLogin(std::span<const std::string> urls) const;
   // Returns the local path for a URL such as `https://github.com/org/repo//policies`, where the
   // part after the second `//` is a path in the repository. Each repository and branch is cloned
   // once. The clones are deleted when this object is destroyed.
