@@ -23,6 +23,25 @@ namespace {
 using doc::Value;
 using match::Operation;
 
+// Returns the digest that the rule would have with `text` as its classic rule or its policy's spec.
+std::uint64_t DigestWith(const policy::FollowUp& follow_up, bool is_classic, const Value& text) {
+  if (!is_classic) return HashOf(text);
+  base::Arena arena;
+  std::vector<Value> parts(std::from_range, follow_up.definition.as_list());
+  parts[0] = text;
+  return HashOf(doc::MakeList(arena, parts));
+}
+
+// Returns the digest of a generate rule without the parts that only say what it generates.
+std::uint64_t SelectionDigest(const policy::FollowUp& follow_up, bool is_classic) {
+  base::Arena arena;
+  Value text = is_classic ? follow_up.written : follow_up.definition;
+  // The match conditions of a GeneratingPolicy cannot read its variables.
+  for (const std::string_view field : {"generate", "variables", "evaluation"})
+    text = doc::WithoutEntry(arena, text, field);
+  return DigestWith(follow_up, is_classic, text);
+}
+
 // Returns the rule's digest for each setting of orphanDownstreamOnPolicyDelete. Checkpoints store
 // the digest of a rule as it is written, including that flag, although the flag matters only when
 // the rule is removed.
@@ -37,16 +56,9 @@ std::vector<std::int64_t> EqualDigests(const policy::FollowUp& follow_up, bool i
         doc::WithEntry(arena, sections[0], kFlag,
                        is_classic ? flag : MapWithoutUnset(arena, {{"enabled", flag}})));
   std::vector<std::int64_t> out;
-  for (const Value& one : sections) {
-    Value definition = doc::WithEntry(arena, holder, section, one);
-    if (is_classic) {
-      std::vector<Value> parts(follow_up.definition.as_list().begin(),
-                               follow_up.definition.as_list().end());
-      parts[0] = definition;
-      definition = doc::MakeList(arena, parts);
-    }
-    out.push_back(static_cast<std::int64_t>(HashOf(definition)));
-  }
+  for (const Value& one : sections)
+    out.push_back(static_cast<std::int64_t>(
+        DigestWith(follow_up, is_classic, doc::WithEntry(arena, holder, section, one))));
   return out;
 }
 
@@ -180,10 +192,7 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
       !MapAt(MapAt(document, "spec"), "targetMatchConstraints").StringAt("expression").empty();
   if (!out.generates) return out;
 
-  const Value selecting = kind.has_rules ? follow_up.written : MapAt(document, "spec");
-  for (const std::string_view field :
-       {"match", "exclude", "context", "preconditions", "matchConstraints", "matchConditions"})
-    out.selection_digest = out.selection_digest * 31 + HashOf(FieldAt(selecting, field));
+  out.selection_digest = SelectionDigest(follow_up, kind.has_rules);
   out.equal_digests = EqualDigests(follow_up, kind.has_rules);
   out.generated_kinds = ReadGeneratedKinds(document, follow_up.written);
   if (out.is_volatile) {

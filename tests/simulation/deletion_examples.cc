@@ -147,7 +147,6 @@ class EverySort {
 };
 
 constexpr Condition kLookupAgrees{"<lookup>", "yes"};
-constexpr Condition kNoTrigger{"<name>", "nobody"};
 
 void EverythingGoesWithItsTrigger(PromiseCluster& c) {
   EverySort all(c, {});

@@ -70,6 +70,7 @@ void Run() {
 void RunBusyExamples();
 void RunChangeExamples();
 void RunDeletionExamples();
+void RunEditExamples();
 void RunEventExamples();
 void RunFailureExamples();
 void RunFollowingExamples();

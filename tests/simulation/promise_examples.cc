@@ -17,9 +17,10 @@ int main(int argc, char** argv) {
   std::setvbuf(stdout, nullptr, _IOLBF, 0);
   for (const auto run :
        {RunFollowingExamples, RunShareExamples, RunChangeExamples, RunDeletionExamples,
-        RunFailureExamples, RunOwnershipExamples, RunValueExamples, RunRequesterExamples,
-        RunHoldExamples, RunEventExamples, RunMutationExamples, RunOrderExamples,
-        RunRecordingExamples, RunJournalExamples, RunLargeRequestExamples, RunBusyExamples})
+        RunEditExamples, RunFailureExamples, RunOwnershipExamples, RunValueExamples,
+        RunRequesterExamples, RunHoldExamples, RunEventExamples, RunMutationExamples,
+        RunOrderExamples, RunRecordingExamples, RunJournalExamples, RunLargeRequestExamples,
+        RunBusyExamples})
     run();
   std::printf("%d passed, %d failed\n", Results().passed, Results().failed);
   return Results().failed == 0 && Results().passed != 0 ? 0 : 1;

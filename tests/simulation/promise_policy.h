@@ -83,6 +83,7 @@ struct Condition {
   bool is_equal = true;
 };
 
+inline constexpr Condition kNoTrigger{"<name>", "nobody"};
 inline constexpr std::string_view kCreateOnly = R"(["CREATE"])";
 inline constexpr std::string_view kUpdateOnly = R"(["UPDATE"])";
 

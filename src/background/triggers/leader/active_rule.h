@@ -28,6 +28,8 @@ struct ActiveRule {
   std::uint64_t exceptions_digest = 0;
   // True unless an earlier leader has finished the pass of this version.
   bool is_new_version = false;
+  // True if the checkpoint knew of no earlier version of the rule.
+  bool is_first_version = false;
   // When the rule began to match its triggers.
   Moment since = {};
   // When the user wrote the version of the rule that this leader has loaded.

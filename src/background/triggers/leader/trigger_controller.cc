@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "background/triggers/journal/stored_state.h"
+#include "background/triggers/leader/rule_versions.h"
 #include "background/triggers/leader/watch_progress.h"
 #include "background/triggers/run/rule_life.h"
 #include "background/triggers/run/rule_run.h"
@@ -16,19 +17,6 @@ constexpr std::uint64_t kSavePeriodMilliseconds = 15'000;
 constexpr std::uint64_t kPublishPeriodMilliseconds = 2000;
 constexpr std::uint64_t kTidyPeriodMilliseconds = 60'000;
 constexpr std::uint64_t kPollPeriodMilliseconds = 60'000;
-
-// Returns the value for RuleRecord::is_recorded: true if the rule depends on admission requests
-// that the webhook records, because a watch does not show enough.
-bool IsRecorded(const TriggerRule& rule) {
-  if (rule.synchronizes) return rule.DeletesObjects() && !rule.orphans && rule.needs_request();
-  return rule.on_requests && !rule.follows_watch();
-}
-
-// Returns true if the rule can learn which triggers it has run for only from recorded admission
-// requests. A synchronized rule can also tell from the labels of its generated objects.
-bool KnowsTriggersOnlyAsRequests(const RuleRecord& record) {
-  return record.is_recorded && !record.deletes;
-}
 
 // Returns the `uid` of an AdmissionRequest in JSON, or "" if it has none.
 std::string UidOfRequest(const std::string& request) {
@@ -131,9 +119,8 @@ void TriggerController::Update() {
                     [&](const std::string& path) { return !state->resources.contains(path); });
     NoteRecording(*state);
     if (state->digest == 0) state->since.seconds = std::numeric_limits<std::int64_t>::max();
+    NoteLoadedVersion(*state, checkpoint_.rules);
     if (state->digest != rule.digest) lifecycle_.Hurry(rule.id);
-    if (state->digest == rule.digest)
-      checkpoint_.rules[rule.id].generation = rule.policy->generation;
     synchronizes = synchronizes || rule.synchronizes;
   }
   std::erase_if(rules_, [](const auto& item) { return item.second->rule == nullptr; });
@@ -182,56 +169,19 @@ void TriggerController::ReconcileRule(const std::string& id,
   const RulePtr state = found->second;
   const TriggerRule& rule = *state->rule;
   if (state->digest == rule.digest) return done({});
-  RuleRecord fresh{.api_version = rule.policy->uid.empty() ? "" : rule.policy->api_version,
-                   .policy_uid = rule.policy->uid,
-                   .since = {},
-                   .generation = rule.policy->generation,
-                   .match_digest = rule.match_digest,
-                   .is_recorded = IsRecorded(rule)};
-  fresh.TakeSettingsOf(rule);
+  const RuleRecord fresh = NewRecordOf(rule);
   jobs_.Run([id, fresh](Environment& env) { return WrittenAt(env.client, id, fresh); },
             [this, id, done, state, fresh, digest = rule.digest](const base::Result<Moment>& at) {
               if (!at.ok()) env_.Fail(Controller::kGenerate, id, at.error());
               if (!at.ok() || state->rule == nullptr || state->rule->digest != digest)
                 return done({true});
-              BeginVersion(*state, fresh, *at);
+              RuleRecord& record = checkpoint_.rules[id];
+              if (at->version != 0 || !IsOfSamePolicy(record, fresh)) removed_.NoteSeen(id);
+              if (BeginVersion(*state, record, fresh, *at)) queue_->OnRuleChanged(id);
               save_.StartWithin(0);
               BeginPasses();
               done({});
             });
-}
-
-void TriggerController::BeginVersion(ActiveRule& state, RuleRecord fresh, const Moment& written) {
-  const TriggerRule& rule = *state.rule;
-  RuleRecord& record = checkpoint_.rules[state.id];
-  // A record with another policy UID is of a rule that has come back, and so begins anew.
-  const bool is_known = record.since != Moment() && record.policy_uid == fresh.policy_uid;
-  const bool has_same_triggers =
-      record.match_digest == fresh.match_digest &&
-      (!KnowsTriggersOnlyAsRequests(record) || KnowsTriggersOnlyAsRequests(fresh));
-  const bool is_resumed = is_known && state.digest == 0 && record.digest == rule.digest;
-  fresh.since = is_resumed || (is_known && has_same_triggers) ? record.since : written;
-  fresh.digest = is_known ? record.digest : 0;
-  // The new version is 0 if the policy is gone.
-  fresh.version = written.version != 0 ? written.version : record.version;
-  if (written.version != 0 || !is_known) removed_.NoteSeen(state.id);
-  fresh.steady_digest = record.steady_digest;
-  fresh.steady_release = record.steady_release;
-  fresh.resources = record.resources;
-  fresh.held_targets = record.held_targets;
-  fresh.holds_targets_until = record.holds_targets_until;
-  record = std::move(fresh);
-  // `record.digest` is the version that all triggers have seen, and `before` is the one that this
-  // leader had.
-  const std::int64_t before = std::exchange(state.digest, rule.digest);
-  if (rule.WorksAs(before)) return;
-  state.is_new_version = before != 0 || !rule.WorksAs(record.digest);
-  state.since = record.since;
-  state.written = written;
-  state.passed.clear();
-  state.has_begun = false;
-  state.pass_ended_at.reset();
-  queue_->OnRuleChanged(state.id);
 }
 
 void TriggerController::BeginPasses() {
@@ -254,8 +204,9 @@ void TriggerController::BeginPasses() {
     if (has_changed) {
       for (const std::string& path : state->passed) QueuePass(state, path, /*is_resync=*/true);
     }
-    // A rule that holds nothing yet has no object that an earlier version has wanted.
-    if (!state->has_begun && rule.synchronizes && synchronizer_->generated().has_listed_all() &&
+    // A new rule that holds nothing yet has no object that an earlier version has wanted.
+    if (!state->has_begun && state->is_first_version && rule.synchronizes &&
+        synchronizer_->generated().has_listed_all() &&
         !synchronizer_->generated().HoldsAny({id, {}}))
       checkpoint_.rules[id].NoteSteady(rule);
     bool has_answered = true;

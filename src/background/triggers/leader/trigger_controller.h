@@ -59,8 +59,6 @@ class TriggerController {
   void Begin(StoredState state);
   void NoteRecording(ActiveRule& state);
   void ReconcileRule(const std::string& id, const controllers::WorkQueue::Done& done);
-  // Starts following the loaded version of a rule, which the user has written at `written`.
-  void BeginVersion(ActiveRule& state, RuleRecord fresh, const Moment& written);
   // Queues the passes that new rules, edits and changed exceptions need.
   void BeginPasses();
   void QueuePass(const RulePtr& state, const std::string& path, bool is_resync);

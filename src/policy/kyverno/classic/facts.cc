@@ -5,7 +5,6 @@
 #include "policy/kyverno/classic/facts.h"
 
 #include <algorithm>
-#include <array>
 #include <span>
 #include <string>
 #include <string_view>
@@ -172,7 +171,9 @@ Reads ReadsOfFollowUp(const Value& spec, const Value& rule) {
 }
 
 // Describes a generate or mutate-existing rule, which runs in the background after a request.
-FollowUp FollowUpOf(const Value& spec, const model::Rule& decoded, base::Arena& arena) {
+// `earlier` describes those that come before it in the policy.
+FollowUp FollowUpOf(const Value& spec, const model::Rule& decoded,
+                    std::span<const FollowUp> earlier, base::Arena& arena) {
   using match::Operation;
   const Value& rule = decoded.written;
   FollowUp follow_up{
@@ -208,8 +209,13 @@ FollowUp FollowUpOf(const Value& spec, const model::Rule& decoded, base::Arena& 
   out.has_random_context =
       context != nullptr && (ReadsOfVariables(*context).random || ReadsOfEntryQueries(rule).random);
 
-  const std::array definition{rule, MapAt(spec, "webhookConfiguration"),
-                              Value::Bool(out.on_existing)};
+  std::vector definition{rule, MapAt(spec, "webhookConfiguration"), Value::Bool(out.on_existing)};
+  // An earlier rule can take a trigger from this one, which then stops wanting its objects.
+  if (out.synchronizes && spec.StringAt("applyRules") == "One") {
+    for (const FollowUp& other : earlier) {
+      if (other.rule.generates) definition.push_back(other.written);
+    }
+  }
   follow_up.definition = doc::MakeList(arena, definition);
   return follow_up;
 }
@@ -268,7 +274,7 @@ PolicyFacts FactsOf(const Value& document, base::Arena& arena) {
   for (const model::Rule& rule : model::DecodePolicy(spec).rules) {
     out.rules.emplace(rule.name, TypeOfRule(rule));
     out.matchers.push_back(rule.written);
-    if (HasFollowUp(rule)) out.follow_ups.push_back(FollowUpOf(spec, rule, arena));
+    if (HasFollowUp(rule)) out.follow_ups.push_back(FollowUpOf(spec, rule, out.follow_ups, arena));
   }
   return out;
 }
