@@ -207,6 +207,13 @@ void ALabelOfTheNamespaceCountsAsAChangeOfTheTrigger(PromiseCluster& c) {
   all.ExpectFates(kAfterChangeOfTrigger);
 }
 
+void AnAnnotationOfTheNamespaceCountsAsAChangeOfTheTrigger(PromiseCluster& c) {
+  c.Edit(kNamespace.Key("shop"), R"({"metadata":{"annotations":{"on":"yes"}}})");
+  EverySort all(c, {.when = Condition{"<space>", "yes"}});
+  c.Edit(kNamespace.Key("shop"), R"({"metadata":{"annotations":{"on":"no"}}})");
+  all.ExpectFates(kAfterChangeOfTrigger);
+}
+
 // The leader looks at the clock at intervals, so the example measures from the first deletion.
 void TheTimeCountsAsAChangeOfTheTrigger(PromiseCluster& c) {
   const std::string spec =
@@ -560,6 +567,7 @@ void RunDeletionExamples() {
   }
   Try<AScalingCountsAsAChangeOfTheTrigger>(ClusterWide().With({.kyverno_compat = true}));
   Try<ALabelOfTheNamespaceCountsAsAChangeOfTheTrigger>(ClusterWide());
+  Try<AnAnnotationOfTheNamespaceCountsAsAChangeOfTheTrigger>(ClusterWide());
   Try<TheTimeCountsAsAChangeOfTheTrigger>(ClusterWide());
   Try<APolicyTakesItsObjectsAlthoughItsHistoryComesLate>(ClusterWide());
   Try<TheSearchOfTheHistoryGoesOnAfterAnError>(ClusterWide().Seeds(10));

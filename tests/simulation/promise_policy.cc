@@ -20,7 +20,7 @@ struct Variable {
   std::string_view context = {};  // the entry that a classic rule needs
 };
 
-constexpr std::array<Variable, 12> kVariables = {{
+constexpr std::array<Variable, 13> kVariables = {{
     {"name", "request.object.metadata.name", "object.metadata.name"},
     {"namespace", "request.object.metadata.namespace", "object.metadata.namespace"},
     {"uid", "request.object.metadata.uid", "object.metadata.uid"},
@@ -37,6 +37,10 @@ constexpr std::array<Variable, 12> kVariables = {{
      "string(time.now() > timestamp(object.spec.until))"},
     {"lookup", "found.data.v", "resource.Get('v1', 'configmaps'SHOP, 'lookup').data.v",
      R"({"name":"found","configMap":{"namespace":"shop","name":"lookup"}})"},
+    // This is the annotation `on` of the Namespace shop.
+    {"space", "space", "namespaceObject.metadata.annotations.on",
+     R"({"name":"space","apiCall":{"urlPath":"/api/v1/namespaces/shop",
+       "jmesPath":"metadata.annotations.on"}})"},
     // This counts the ServiceAccounts in shop. A classic rule counts none if the lookup fails.
     {"accounts", "accounts", "string(size(resource.List('v1', 'serviceaccounts'SHOP).items))",
      R"x({"name":"accounts","apiCall":{"urlPath":"/api/v1/namespaces/shop/serviceaccounts",
