@@ -185,6 +185,8 @@ struct Rule {
   // The kinds or resources that the rule generates, or mutates as targets.
   Texts products;
   bool checks_pod_security = false;
+  // True if a CEL expression reads the values that exceptions allow.
+  bool reads_exceptions = false;
   // True if the rule may read fields of the object that are not in `reads`.
   bool has_unknown_reads = false;
 

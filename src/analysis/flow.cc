@@ -158,6 +158,7 @@ Flow Tracker::Variable(std::string_view name) {
   }
   if (constexpr std::string_view kPrefix = "variables."; name.starts_with(kPrefix))
     undefined_variables.emplace(name.substr(kPrefix.size()));
+  if (name == "exceptions") rule.reads_exceptions = true;
   if (name == "http") return {.is_http = true};
   if (name == "images") {
     Flow out;

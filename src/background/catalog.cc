@@ -112,7 +112,7 @@ bool IsUnlistedInKyverno(const policy::PolicyKind& kind, const Value& spec) {
          (is_empty("objectSelector") || (!kind.namespaced && is_empty("namespaceSelector")));
 }
 
-// Sets what the `match` and `exclude` of a classic rule say.
+// Sets what the `match` and `exclude` of a classic rule say, and which roles matter to the rule.
 void ReadFilters(const Value& rule, TriggerRule& out) {
   using policy::kyverno::classic::Filter;
   for (const std::string_view block : {"match", "exclude"}) {
@@ -122,8 +122,16 @@ void ReadFilters(const Value& rule, TriggerRule& out) {
       out.has_request_conditions = out.has_request_conditions || filter.names_users();
       out.has_conditions = out.has_conditions || filter.has_selector ||
                            filter.has_namespace_selector || !filter.annotations.empty();
+      out.named_roles.insert_range(filter.roles);
+      out.named_roles.insert_range(filter.cluster_roles);
     }
   }
+  if (!out.reads_requester) return;
+  base::Arena arena;
+  const Value body = doc::WithoutEntry(arena, doc::WithoutEntry(arena, rule, "match"), "exclude");
+  const bool reads_all_roles = policy::kyverno::classic::ReadsOfRule(body).roles;
+  out.reads_roles = reads_all_roles || !out.named_roles.empty();
+  if (reads_all_roles) out.named_roles.clear();
 }
 
 // Sets what the expressions of a generate rule say.
@@ -131,6 +139,7 @@ void ReadExpressions(const analysis::Rule& rule, TriggerRule& out) {
   out.addresses.assign(rule.addresses.begin(), rule.addresses.end());
   // Each run of such a rule wants another object, so there is nothing to follow.
   if (std::ranges::any_of(out.addresses, &analysis::Address::has_time)) out.synchronizes = false;
+  out.reads_exceptions = rule.reads_exceptions;
   out.names_requester = analysis::GeneratesRequester(rule);
   const auto request = rule.reads.find("request");
   out.reads_operation =

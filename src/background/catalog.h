@@ -102,6 +102,11 @@ struct TriggerRule : policy::FollowUpRule {
   std::string source_selector;
   bool is_random = false;    // it is a generate rule that may call `random`
   bool reads_clock = false;  // it is a generate rule that may read the time
+  // True for a classic rule that reads the requester's roles. If only its `match` and `exclude` do,
+  // `named_roles` has those that they name. Otherwise that set is empty, and every role matters.
+  bool reads_roles = false;
+  std::set<std::string> named_roles;
+  bool reads_exceptions = false;  // it is a GeneratingPolicy that reads the variable `exceptions`
   // The next five are for generate rules.
   //
   // True if a selector or condition can make an existing trigger begin or cease to match.

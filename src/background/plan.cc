@@ -17,6 +17,7 @@
 #include "background/triggers/run/rule_run.h"
 #include "background/triggers/run/sweep.h"
 #include "json/json.h"
+#include "lookup/rbac_index.h"
 #include "policy/kyverno/common/ttl.h"
 #include "schema/quantity.h"
 
@@ -57,6 +58,26 @@ bool OnlyRespells(const Change& change) {
   return change.verb == Change::Verb::kUpdate && IsPartOf(before, after) &&
          IsPartOf(after, before) &&
          !doc::DataEqual(MapAt(change.before, "spec"), MapAt(change.after, "spec"));
+}
+
+// Returns a cache with the roles of each user, which a server would have from its watches.
+std::shared_ptr<const lookup::Cache> ListUserRoles(ClusterClient& client) {
+  const auto index = std::make_shared<lookup::RbacIndex>();
+  auto out = std::make_shared<lookup::Cache>();
+  out->roles = lookup::RbacIndex::AuthorizerOf(index);
+  for (const ApiResource& bindings :
+       {ApiResource{"rbac.authorization.k8s.io", "v1", "clusterrolebindings", "ClusterRoleBinding"},
+        ApiResource{"rbac.authorization.k8s.io", "v1", "rolebindings", "RoleBinding"}}) {
+    const base::Result<void> listed = client.List(bindings, {}, [&](const Value& binding) {
+      const lookup::RbacIndex::Change added{
+          nullptr,
+          std::make_shared<const lookup::RbacEntry>(lookup::RbacEntryOf(bindings.kind, binding))};
+      index->Apply({&added, 1});
+      return true;
+    });
+    if (!listed.ok()) out->roles_problem = listed.error().message;
+  }
+  return out;
 }
 
 class Planner {
@@ -289,9 +310,11 @@ class Planner {
 
 }  // namespace
 
-void PlanChanges(ClusterClient& client, const PolicyView& view,
-                 const controllers::Selection& enabled, const StoredState& journal,
-                 const PlanSink& sink) {
+void PlanChanges(ClusterClient& client, PolicyView view, const controllers::Selection& enabled,
+                 const StoredState& journal, const PlanSink& sink) {
+  if (view.cache == nullptr &&
+      std::ranges::any_of(view.catalog->rules(), &TriggerRule::reads_roles))
+    view.cache = ListUserRoles(client);
   Planner planner(client, view, journal, sink);
   const bool synchronizes = std::ranges::any_of(view.catalog->rules(), &TriggerRule::synchronizes);
   if (enabled.generate && (synchronizes || sink.may_lack_unclaimed))

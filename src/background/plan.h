@@ -34,9 +34,8 @@ struct PlanSink {
 // Reports to `sink` what the enabled controllers would write when they first start, and what
 // cleanup policies would delete if they were due now. `client` must have run discovery.
 // `journal` is what the controllers have stored. Pass an empty one if they have never run.
-void PlanChanges(ClusterClient& client, const PolicyView& view,
-                 const controllers::Selection& enabled, const StoredState& journal,
-                 const PlanSink& sink);
+void PlanChanges(ClusterClient& client, PolicyView view, const controllers::Selection& enabled,
+                 const StoredState& journal, const PlanSink& sink);
 
 // Returns the journal of the cluster's only installation with the default name. If there is none,
 // or it cannot be read, the result is that of a first start. Outside a migration, policies from

@@ -29,7 +29,10 @@ struct ComparedRule {
   background::TriggerRule rule;
   analysis::Rule text;
 
-  bool HasLookups() const { return !rule.source_patterns.empty() || text.reads.contains("lookup"); }
+  bool HasLookups() const {
+    return !rule.source_patterns.empty() || text.reads.contains("lookup") || rule.reads_roles ||
+           rule.reads_exceptions;
+  }
 
   bool CouldName(const report::ResourceId& object) const {
     return std::ranges::any_of(rule.addresses, [&](const analysis::Address& one) {

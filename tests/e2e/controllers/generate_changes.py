@@ -5,6 +5,14 @@ import pathlib
 import sys
 
 sys.path[0] = str(pathlib.Path(__file__).resolve().parents[1])
-from controllers.cases import changed_policies, common, irreplaceable, other_actors, shared_data, upgrades
+from controllers.cases import (
+    changed_policies,
+    common,
+    indirect_lookups,
+    irreplaceable,
+    other_actors,
+    shared_data,
+    upgrades,
+)
 
-common.run_tests(changed_policies, irreplaceable, other_actors, shared_data, upgrades)
+common.run_tests(changed_policies, indirect_lookups, irreplaceable, other_actors, shared_data, upgrades)

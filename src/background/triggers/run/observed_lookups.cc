@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/join.h"
 #include "go/url.h"
 #include "json/json.h"
+#include "lookup/access_reviews.h"
 #include "match/selector_text.h"
 #include "world/api_path.h"
 
@@ -42,12 +44,17 @@ void ObservedLookups::Intercept(provider::Providers& providers) {
   reads_.clear();
   context_ = providers.kyverno;
   namespaces_ = providers.namespaces;
+  authorizer_ = providers.authorizer;
+  if (authorizer_ != nullptr) providers.authorizer = this;
   if (context_ != nullptr) providers.kyverno = this;
   if (namespaces_ != nullptr) providers.namespaces = this;
 }
 
 Lookups ObservedLookups::Result() const {
   Lookups out = lookups_;
+  if (rule_.reads_exceptions)
+    out.answers.emplace_back(HashOfText("exceptions"),
+                             catalog_.ExceptionsDigest(rule_, NowSeconds()));
   std::ranges::sort(out.answers);
   out.answers.erase(std::ranges::unique(out.answers).begin(), out.answers.end());
   return out;
@@ -110,9 +117,39 @@ Lookup ObservedLookups::Observe(const ResourceName& resource, std::string_view n
 Lookup ObservedLookups::ObserveOther(const std::string& question, Lookup answer,
                                      base::Arena& arena) const {
   if (answer.object.is_list()) answer.object = VisibleItems(answer.object, arena, [](auto&&) {});
-  lookups_.has_other_sources = true;
-  lookups_.answers.emplace_back(HashOfText(question), answer.found() ? HashOf(answer.object) : 0);
+  NoteUnwatched(question, answer.found() ? HashOf(answer.object) : 0);
   return answer;
+}
+
+void ObservedLookups::NoteUnwatched(std::string_view question, std::uint64_t hash) const {
+  lookups_.has_other_sources = true;
+  lookups_.answers.emplace_back(HashOfText(question), hash);
+}
+
+provider::AuthorizationDecision ObservedLookups::Authorize(
+    const provider::AuthorizationRequest& request) const {
+  provider::AuthorizationDecision decision = authorizer_->Authorize(request);
+  lookups_.has_failed = lookups_.has_failed || !decision.error.empty();
+  NoteUnwatched(lookup::AccessReviewText(request), static_cast<std::uint64_t>(decision.answer));
+  return decision;
+}
+
+// The engine asks for the roles under every classic rule. Only those that matter to the rule count,
+// because any other answer would change with the bindings that the rule itself generates.
+void ObservedLookups::VisitRolesIn(std::string_view request_ns, std::string_view username,
+                                   std::span<const std::string_view> groups,
+                                   RoleVisitor visit) const {
+  if (!rule_.reads_roles) return authorizer_->VisitRolesIn(request_ns, username, groups, visit);
+  std::set<std::string> roles;
+  authorizer_->VisitRolesIn(
+      request_ns, username, groups, [&](std::string_view ns, std::string_view name) {
+        visit(ns, name);
+        std::string role =
+            ns.empty() ? std::string(name) : std::string(ns).append(":").append(name);
+        if (rule_.named_roles.empty() || rule_.named_roles.contains(role))
+          roles.insert(std::move(role));
+      });
+  NoteUnwatched("the requester's roles", HashOfText(base::Join(roles, "\n")));
 }
 
 Lookup ObservedLookups::Find(std::string_view name) const {

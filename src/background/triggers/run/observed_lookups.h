@@ -10,6 +10,7 @@
 #include <functional>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,13 +30,15 @@ struct Lookups {
   std::vector<ObjectRef> missing = {};
   // The holders of the generated objects that the rule has seen.
   std::set<Owner> holders = {};
-  // True if an answer came from outside the Kubernetes API.
+  // True if an answer came from elsewhere than `sources`, such as a service or the user's roles.
   bool has_other_sources = false;
   // True if a lookup has failed in another way than with "not found".
   bool has_failed = false;
 };
 
-class ObservedLookups final : private provider::KyvernoContext, private provider::Namespaces {
+class ObservedLookups final : private provider::KyvernoContext,
+                              private provider::Namespaces,
+                              private provider::Authorizer {
  public:
   // An object that a lookup has returned. It is valid as long as the evaluation's answer.
   struct Read {
@@ -62,6 +65,11 @@ class ObservedLookups final : private provider::KyvernoContext, private provider
   using ResourceName = provider::ResourceName;
 
   Lookup Find(std::string_view name) const override;
+
+  provider::AuthorizationDecision Authorize(
+      const provider::AuthorizationRequest& request) const override;
+  void VisitRolesIn(std::string_view request_ns, std::string_view username,
+                    std::span<const std::string_view> groups, RoleVisitor visit) const override;
 
   Lookup GetResource(const ResourceName& resource, std::string_view ns, std::string_view name,
                      base::Arena& arena) const override;
@@ -92,6 +100,8 @@ class ObservedLookups final : private provider::KyvernoContext, private provider
                  const doc::Value& selector, Lookup answer, base::Arena& arena) const;
   // Notes a read of any other source, and returns its answer without the hidden objects.
   Lookup ObserveOther(const std::string& question, Lookup answer, base::Arena& arena) const;
+  // Notes an answer that no watch follows.
+  void NoteUnwatched(std::string_view question, std::uint64_t hash) const;
   // Returns the list without its hidden objects. `visit` gets each of the others.
   doc::Value VisibleItems(const doc::Value& list, base::Arena& arena,
                           const std::function<void(const doc::Value&)>& visit) const;
@@ -104,6 +114,7 @@ class ObservedLookups final : private provider::KyvernoContext, private provider
   const std::vector<Owner>& hidden_;
   const provider::KyvernoContext* context_ = nullptr;
   const provider::Namespaces* namespaces_ = nullptr;
+  const provider::Authorizer* authorizer_ = nullptr;
   mutable Lookups lookups_;
   mutable std::vector<Read> reads_;
 };

@@ -88,6 +88,11 @@ base::Result<engine::Answer> EvaluateRule(Evaluator& evaluator, const TriggerRul
                                           const match::AdmissionRequest& request,
                                           policy::Reconciling reconciling,
                                           Evaluator::Interceptor* interceptor) {
+  // Unknown roles must not pass for none.
+  if (const auto& cache = evaluator.view().cache; rule.reads_roles && cache != nullptr &&
+                                                  !cache->roles_problem.empty() &&
+                                                  !request.user_info.StringAt("username").empty())
+    return Transient("the requester's roles are unknown: " + cache->roles_problem);
   reconciling.rule = rule.name;
   engine::Options options;
   options.purpose = rule.mutates_trigger ? policy::Purpose::kReport : policy::Purpose::kBackground;
