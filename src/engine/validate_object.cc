@@ -26,7 +26,7 @@ validation::Result ValidateAdmissionObject(const doc::Value& object, base::Arena
   }
   validation::Context context(object, {}, arena);
   validation::Node(context).Adopt(report.errors);
-  return {validation::RulesApplied::kFull, {context.errors.data(), context.errors.size()}};
+  return {validation::RulesApplied::kFull, context.errors_in_arena()};
 }
 
 // Validates the request's object, which must already have its defaults.

@@ -35,6 +35,9 @@ struct Context {
         arena(memory),
         errors(base::ArenaAllocator<FieldError>(memory)) {}
 
+  // The result lives as long as the arena, even after the context is destroyed.
+  std::span<const FieldError> errors_in_arena() const { return errors; }
+
   doc::Value object;
   doc::Value old;
   base::Arena& arena;

@@ -129,7 +129,7 @@ Result Validate(const doc::Value& object, const doc::Value& old, const schema::T
     coverage = RulesApplied::kPartial;
   }
   RemoveRepeats(context.errors);
-  return {coverage, {context.errors.data(), context.errors.size()}};
+  return {coverage, context.errors_in_arena()};
 }
 
 }  // namespace portcullis::validation

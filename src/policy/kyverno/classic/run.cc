@@ -355,8 +355,9 @@ void PolicyRun::EvaluateRule(const Rule& rule, const Subject& subject, RuleResul
       CheckWithoutContainers(run, (*leave_out_)(request_.request), out);
     }
     for (RuleResult& result : out) {
-      if (!errors.empty())
-        result.properties = WithFailedExceptions(result.properties, errors, request_.arena);
+      if (errors.empty()) break;
+      const TextPairs in_arena = WithFailedExceptions(result.properties, errors, request_.arena);
+      result.properties = in_arena;
     }
     if (request_.explain_failures && !policy_.exceptions.empty()) {
       ExplainExceptions(rule, subject, out);

@@ -161,9 +161,10 @@ class RepeatedValidation {
     }
     result.message = decision.Message(result.message, arena);
     if (result.outcome == Outcome::kFail) {
-      if (!errors_.empty())
-        // NOLINTNEXTLINE(bugprone-dangling-handle): the items are in the arena
-        result.properties = WithFailedExceptions(result.properties, errors_, arena);
+      if (!errors_.empty()) {
+        const TextPairs in_arena = WithFailedExceptions(result.properties, errors_, arena);
+        result.properties = in_arena;
+      }
       if (!decision.withheld.empty()) withheld_.push_back({decision.withheld});
       withheld_.insert(withheld_.end(), result.withheld.begin(), result.withheld.end());
       result.withheld = withheld_;
