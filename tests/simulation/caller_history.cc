@@ -154,7 +154,7 @@ CallerActor::CallerActor(Cluster& cluster, const CallerHistory& history)
                        .plural = "subjectaccessreviews",
                        .kind = "SubjectAccessReview"});
   cluster.Create(R"({"kind":"Namespace","metadata":{"name":"notes"}})");
-  for (const unsigned object : {0, 1, 4, 7}) cluster.Create(CallerManifest(object));
+  for (const unsigned object : {0U, 1U, 4U, 7U}) cluster.Create(CallerManifest(object));
   cluster.Create(NotingPolicy(history));
   cluster.StartReplicas();
   cluster.RunFor(kUntilSettled);
