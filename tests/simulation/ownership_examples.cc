@@ -271,6 +271,41 @@ void ANewTriggerInheritsNoDataThatIsYoungerThanItself(PromiseCluster& c) {
   Expect(c.Has(kClaim.Key()) && c.Uid(kClaim.Key()) != first);
 }
 
+// The slow admission makes the claim look restored, and no leader learns that it has created it.
+void ANewTriggerInheritsNoDataThatLooksRestored(PromiseCluster& c) {
+  c.Apply({.objects = {kClaim, kBinding.With("<v>")}, .triggers = {"Team"}});
+  c.DelayWritesOf(kClaim.kind, 3000);
+  Expect(c.Create(kOldTeam.Json()).ok());
+  const std::string old_team = c.Uid(kOldTeam.Key());
+  c.RunFor(1000);
+  c.Delete(kOldTeam.Key());
+  c.RunFor(1900);
+  c.Disturb({.lost_answers = 100});
+  Expect(c.RunUntil([&c] { return c.Has(kClaim.Key()); }));
+  c.Heal();
+  c.Add(kNewTeam);
+  c.Rest();
+  Expect(TriggerUidOf(c.Find(kClaim.Key())) == old_team && c.IsListed(kClaim.Key()));
+  Expect(c.BoundUsers().empty());
+}
+
+// The backup of a team is older than the slowest admission. A Namespace's backup may have any age.
+void ARestoredClusterScopedTriggerAdoptsItsData(PromiseCluster& c, bool is_namespace) {
+  const Trigger trigger{.kind = is_namespace ? "Namespace" : "Team", .ns = ""};
+  const Manifest claim = kClaim.In(is_namespace ? "a" : "shop");
+  c.Apply({.objects = {claim}, .triggers = {trigger.kind}});
+  c.Add(trigger);
+  const std::vector<Value> backup = {c.Find(trigger.Key()), c.Find(claim.Key())};
+  c.Remove(trigger.Key());
+  if (!is_namespace) c.Rest();
+  c.SetPaused(true);
+  for (const Value& object : backup) c.Restore(object, /*keeps_managed_fields=*/true, "velero");
+  const std::string restored = c.Uid(claim.Key());
+  c.SetPaused(false);
+  Expect(!restored.empty() && c.Uid(claim.Key()) == restored);
+  Expect(TriggerUidOf(c.Find(claim.Key())) == c.Uid(trigger.Key()));
+}
+
 void ANewTriggerInheritsWithinItsOwnNamespace(PromiseCluster& c) {
   c.Apply({{kClaim, kPassword}});
   c.AddTrigger("a");
@@ -319,6 +354,7 @@ void RunOwnershipExamples() {
     Try<ACopyOfANewObjectStays>(ClusterWide().Seeds(3), flag);
     Try<AnObjectThatIsAppliedInItsGracePeriodStays>(ClusterWide(), flag);
     Try<ARestoredTenantKeepsItsDataAndFollowsAgain>(ClusterWide(), flag);
+    Try<ARestoredClusterScopedTriggerAdoptsItsData>(ClusterWide(), flag);
   }
   Try<ANamespacedPolicyNeitherKeepsNorTakesAClusterWideObject>(Namespaced());
   Try<ANamespacedPolicyWritesOnlyItsNamespace>(
@@ -326,6 +362,7 @@ void RunOwnershipExamples() {
   Try<ANamespacedPolicyReadsOnlyItsNamespace>(
       {{kTenantPolicy, kTenantGeneratingPolicy, kTenantMutatingPolicy}});
   Try<ANewTriggerInheritsNoDataThatIsYoungerThanItself>(ClusterWide());
+  Try<ANewTriggerInheritsNoDataThatLooksRestored>(ClusterWide());
   Try<ANewTriggerOfAnOldNameInheritsNoData>(ClusterWide().Seeds(3));
   Try<ANewTriggerInheritsWithinItsOwnNamespace>(ClusterWide());
   Try<ANewTriggerGetsNoAccessWhileItsPredecessorsDataRemains>(ClusterWide(), /*must_stay=*/false);

@@ -40,7 +40,7 @@ GeneratedObject SummaryOf(const Catalog& catalog, const ResourcePtr& resource,
   // A copy must not block a trigger.
   if (const ObjectRef ref = ObjectRef::Of(resource, object);
       !out.holder.rule.empty() && IsPossession(ref, object) &&
-      (CountsAsOriginal(*resource, object) || records.NoteOf(out.uid).is_original()))
+      (MayBeLeftByHolder(catalog, ref, object) || records.NoteOf(out.uid).is_original()))
     out.possessor = TriggerKeyOf(catalog, ref, object);
   return out;
 }

@@ -124,6 +124,18 @@ bool IsOriginalIfAdmissionTook(std::chrono::seconds time, const Value& object) {
   return write.by_controllers && write.of_controllers + time.count() >= CreationOf(object).seconds;
 }
 
+// Returns true if the metadata shows that the controllers have generated an object of this name.
+bool WasGeneratedUnderItsName(const Value& object) {
+  if (HasNameDigest(object) && LabelsOf(object).StringAt(kNameDigestLabel) != NameDigestOf(object))
+    return false;
+  // A mutate-existing rule can give a copy a new entry of ours, but not one with the rule's labels.
+  const auto is_of_generation = [](const Value& entry) {
+    return IsControllersManager(entry.StringAt("manager")) && OwnsLinkLabel(entry);
+  };
+  return std::ranges::any_of(doc::Items(MapAt(object, "metadata"), "managedFields"),
+                             is_of_generation);
+}
+
 std::string JoinedTriggerKey(std::string_view group, std::string_view kind, std::string_view ns,
                              std::string_view name) {
   return std::string(kind).append(".").append(group).append("/").append(ns).append("/").append(
@@ -192,14 +204,7 @@ Value WithNameDigest(const Value& object, base::Arena& arena) {
 }
 
 bool CountsAsOriginal(const ApiResource& resource, const Value& object) {
-  if (HasNameDigest(object) && LabelsOf(object).StringAt(kNameDigestLabel) != NameDigestOf(object))
-    return false;
-  // A mutate-existing rule can give a copy a new entry of ours, but not one with the rule's labels.
-  const auto is_of_generation = [](const Value& entry) {
-    return IsControllersManager(entry.StringAt("manager")) && OwnsLinkLabel(entry);
-  };
-  const auto entries = doc::Items(MapAt(object, "metadata"), "managedFields");
-  return std::ranges::any_of(entries, is_of_generation) &&
+  return WasGeneratedUnderItsName(object) &&
          (IsRbac(resource) ? MayBeOriginal(object) : IsOriginal(object));
 }
 
@@ -234,6 +239,13 @@ bool IsPossession(const ObjectRef& ref, const Value& object) {
   const ObjectType type = TypeOf(*ref.resource, object);
   return (IsData(type) || type == ObjectType::kCustomResource) &&
          (ref.ns.empty() || ref.ns != GenerateLabel(object, "trigger-namespace"));
+}
+
+bool MayBeLeftByHolder(const Catalog& catalog, const ObjectRef& ref, const Value& object) {
+  const bool is_inside_holder =
+      TriggerKeyOf(catalog, ref, object) == JoinedTriggerKey("", "Namespace", "", ref.ns);
+  return WasGeneratedUnderItsName(object) &&
+         (is_inside_holder ? IsOriginal(object) : MayBeOriginal(object));
 }
 
 std::string TriggerKeyOf(const ObjectRef& trigger) {

@@ -96,6 +96,10 @@ inline bool IsAccess(const ApiResource& resource, const doc::Value& object) {
 // Returns true for data or a custom resource outside the namespace that contains its trigger. A new
 // trigger of an old name does not inherit such an object.
 bool IsPossession(const ObjectRef& ref, const doc::Value& object);
+// Returns false if such an object is a copy or was restored, so that a new trigger may adopt it. An
+// object that may only have had a slow admission counts as left, unless its holder is the Namespace
+// that contains it. Nothing in a Namespace outlasts that Namespace.
+bool MayBeLeftByHolder(const Catalog& catalog, const ObjectRef& ref, const doc::Value& object);
 
 // Returns whether one of the object's ownerReferences has `controller: true`.
 bool HasController(const doc::Value& object);

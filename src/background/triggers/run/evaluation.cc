@@ -272,7 +272,7 @@ base::Result<Predecessor> IsOfPredecessor(ClusterClient& client, const Catalog& 
   const std::int64_t created = CreationOf(live).seconds;
   if (!IsPossession(ref, live) ||
       GenerateLabel(live, "trigger-uid") == MetadataField(object, "uid") ||
-      (!note.is_original() && !CountsAsOriginal(*ref.resource, live)))
+      (!note.is_original() && !MayBeLeftByHolder(catalog, ref, live)))
     return Predecessor::kNo;
   const std::string key = TriggerKeyOf(catalog, ref, live);
   const bool has_same_name = key == TriggerKeyOf(trigger);
