@@ -25,13 +25,13 @@ base::Result<StringMap> AttestorMap(const doc::Value& cosign, const std::string&
   return out;
 }
 
-base::Result<void> ReadKeyless(const doc::Value& cosign, bool is_classic, Attestor& attestor) {
+base::Result<void> ReadKeyless(const doc::Value& cosign, Attestor& attestor) {
   attestor.roots = AttestorText(cosign, "keyless.roots");
   PC_ASSIGN(attestor.extensions, AttestorMap(cosign, "keyless.additionalExtensions"));
   for (const doc::Value& item : doc::Items(At(cosign, "keyless"), "identities")) {
     Identity identity = {AttestorText(item, "subject"), AttestorText(item, "subjectRegExp"),
                          AttestorText(item, "issuer"), AttestorText(item, "issuerRegExp")};
-    if (!is_classic && identity.subject.empty() && identity.subject_regexp.empty()) {
+    if (identity.subject.empty() && identity.subject_regexp.empty()) {
       return Invalid("keyless.identities: every identity needs a subject or subjectRegExp");
     }
     attestor.identities.push_back(std::move(identity));
@@ -74,7 +74,7 @@ base::Result<Attestor> ReadAttestor(const doc::Value& cosign, bool is_classic) {
       return Invalid("cert and certChain are both empty");
     }
   } else if (!At(cosign, "keyless").is_null()) {
-    PC_TRY(ReadKeyless(cosign, is_classic, attestor));
+    PC_TRY(ReadKeyless(cosign, attestor));
   } else {
     return Invalid("the attestor needs a key, a certificate or a keyless identity");
   }

@@ -224,11 +224,12 @@ class ConvertImages(Scenario):
         self.check(policy, ["bob"], ["ann", "unsigned"])
 
     def test_an_identity_gets_both_its_parts(self):
-        keyless = {"issuer": "https://issuer.example.com", "rekor": {"url": "https://rekor.example.com"}}
-        (made,) = self.convert(classic_images(attestors=[{"entries": [{"keyless": keyless}]}]))
+        keyless = {"rekor": {"url": "https://rekor.example.com"}}
+        self.convert(classic_images(attestors=[{"entries": [{"keyless": keyless}]}]), 1, "name the signer")
+        (made,) = self.convert(classic_images(attestors=[{"entries": [{"keyless": keyless | {"subject": "*"}}]}]))
         self.assertEqual(
             made["spec"]["attestors"][0]["cosign"]["keyless"]["identities"],
-            [{"issuer": keyless["issuer"], "subjectRegExp": ".*"}],
+            [{"issuerRegExp": ".*", "subjectRegExp": ".*"}],
         )
 
     def test_what_would_go_unverified_is_declined(self):

@@ -111,6 +111,15 @@ def test_signed_manifests(tmp_path):
         "ctlog": {"ignoreSCT": True},
     }
     expect("RSA key", rsa, second)
+    expect(
+        "no subject",
+        {"keyless": {**keyless, "subject": "{{ request.object.metadata.labels.a || '' }}"}},
+        second,
+        "fail: 1",
+    )
+    expect("unreadable key", {"keys": {"publicKeys": rsa["keys"]["publicKeys"][:99]}}, second, "error: 1")
+    expect("a wrong signature is a failure", rsa, {}, "fail: 1")
+    expect("so is a malformed one", rsa, {"signature": b"\0\0\0"}, "sign the manifest with a key that the policy names")
     expect("other key", rsa, {}, "verification error")
     expect("required annotation", {**rsa, "annotations": {"team": "a"}}, second, "annotations mismatch")
     expect("certificate", {"certificates": {"cert": leaf.decode()}}, second)
@@ -155,6 +164,7 @@ def test_signed_manifests(tmp_path):
     in_secret = {"keys": {"secret": {"name": "key", "namespace": "keys"}}}
     expect("key in a Secret", in_secret, second, None, remote)
     expect("other key in a Secret", in_secret, {}, "verification error", remote)
+    expect("that is a failure too", in_secret, {}, "fail: 1", remote)
     del keyless["roots"]
     expect("trusted root", {"keyless": keyless}, second, None, remote)
     expect("no trusted root", {"keyless": keyless}, second, "no Sigstore trusted root")

@@ -30,6 +30,7 @@ inline constexpr std::string_view kExemptions = "convert-exemptions";
 inline constexpr std::string_view kWildcardValues = "convert-wildcard-values";
 inline constexpr std::string_view kLiteralValues = "convert-literal-values";
 inline constexpr std::string_view kSeveralAttestations = "convert-several-attestations";
+inline constexpr std::string_view kNewestOfAttestors = "convert-newest-of-attestors";
 inline constexpr std::string_view kUnloggedAttestations = "convert-unlogged-attestations";
 inline constexpr std::string_view kInvalidImages = "convert-invalid-images";
 inline constexpr std::string_view kNestedItems = "convert-nested-items";

@@ -49,6 +49,15 @@ bool FailsOnSomeData(const Expr& e) {
           !(Is(e->args[1], Op::kBinary, "+") && Is(e->args[1]->args[1], Op::kString, R"(\E$)")));
 }
 
+// Returns CEL that is true if the predicate of the most recently verified attestation is a map, and
+// passes `test`. The one-item loop binds it to the name `predicate`, and also keeps the simplifier
+// from moving any part of the test before the verification.
+Expr OfPredicate(const Exprs& subject, const Expr& predicate, const Expr& test) {
+  const Expr payload = OrValue(Select(Call("extractPayload", subject), "predicate", true), Null());
+  return Loop("all", Call("dyn", {List({payload})}), predicate,
+              And(HasType(predicate, Type::kMap), test));
+}
+
 }  // namespace
 
 Expr MeetsConditions(const doc::Value& attestation, const doc::Value& entry, const Exprs& subject,
@@ -77,11 +86,14 @@ Expr MeetsConditions(const doc::Value& attestation, const doc::Value& entry, con
         "on all of them and a CEL policy on only one, so it can admit more",
         "pass --attestation-conditions to accept that");
   job.Differs(difference::kSeveralAttestations);
-  // The one-item loop binds the predicate to a name. It also keeps the simplifier from moving any
-  // part of the conditions before the verification.
-  const Expr payload = OrValue(Select(Call("extractPayload", subject), "predicate", true), Null());
-  return Loop("all", Call("dyn", {List({payload})}), predicate,
-              And(HasType(predicate, Type::kMap), holds));
+  return OfPredicate(subject, predicate, holds);
+}
+
+Expr IsScan(const Exprs& subject) {
+  const Expr predicate = NewLocal("predicate");
+  const Expr metadata = OrValue(Select(predicate, "metadata", true), Null());
+  return OfPredicate(subject, predicate,
+                     And(HasType(metadata, Type::kMap), In(Text("scanFinishedOn"), metadata)));
 }
 
 std::string AttestationMessage(const doc::Value& attestation, std::string_view type, Job& job) {

@@ -15,6 +15,9 @@ namespace portcullis::convert {
 Expr MeetsConditions(const doc::Value& attestation, const doc::Value& entry, const Exprs& subject,
                      const Source& source, const Scope& scope);
 
+// Returns CEL that is true if the most recently verified attestation says when its scan ended.
+Expr IsScan(const Exprs& subject);
+
 // Returns the new policy's message for an attestation that is missing or fails its conditions.
 std::string AttestationMessage(const doc::Value& attestation, std::string_view type, Job& job);
 

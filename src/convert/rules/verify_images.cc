@@ -109,9 +109,10 @@ class ImageEntryConverter {
     std::vector<Value> attestations;
     for (const Value& attestation : doc::Items(entry_, "attestations")) {
       const Job::Place place(job_, Indexed("attestations", attestations.size()));
-      if (doc::Items(attestation, "attestors").empty())
-        job_.Decline("the attestation has no attestors, so anybody may have signed it",
-                     "name its signers in its own `attestors`");
+      const Value& signers = doc::Items(attestation, "attestors").empty() ? entry_ : attestation;
+      if (doc::Items(signers, "attestors").empty())
+        job_.Decline("neither the attestation nor its entry has attestors",
+                     "name the signers in `attestors`");
       const std::string name = "attestation" + std::to_string(attestations.size() + 1);
       const std::string_view type =
           attestation.StringAt("type", attestation.StringAt("predicateType"));
@@ -124,7 +125,7 @@ class ImageEntryConverter {
       // Each set of attestors gets its own validation. Otherwise the simplifier would check the
       // conditions only once.
       for (const Expr& test :
-           SignatureTests(attestation, "verifyAttestationSignatures", subject, conditions))
+           SignatureTests(signers, "verifyAttestationSignatures", subject, conditions))
         require(test, AttestationMessage(attestation, type, job_));
     }
     if (validations.empty()) job_.Decline("an ImageValidatingPolicy needs an attestor");
@@ -179,8 +180,8 @@ class ImageEntryConverter {
     return doc::MakeList(arena_, out);
   }
 
-  // Turns wildcards and missing parts of a keyless identity into regular expressions. Kyverno's CEL
-  // policies take subject and issuer literally, and need both.
+  // Turns the wildcards and a missing issuer of a keyless identity into regular expressions.
+  // Kyverno's CEL policies take subject and issuer literally, and need both.
   Value WithRegexps(const Value& attestor) const {
     const doc::Path path{"cosign", "keyless", "identities", std::int64_t{0}};
     const Value* identity = doc::Lookup(attestor, path);
@@ -267,11 +268,17 @@ class ImageEntryConverter {
       };
       const Expr one = NewLocal("attestor");
       const Expr counts = And(Binary(">=", count_of(List({one})), Int(1)), conditions);
-      const Expr count = IsTrue(conditions)
-                             ? count_of(Verbatim("[" + base::Join(names, ", ", Print) + "]"))
-                             : Size(Loop("filter", List(names), one, counts));
+      const Expr signers = count_of(Verbatim("[" + base::Join(names, ", ", Print) + "]"));
+      const Expr count =
+          IsTrue(conditions) ? signers : Size(Loop("filter", List(names), one, counts));
       tests.push_back(
           Binary(">=", count, Int(static_cast<std::int64_t>(std::max<std::size_t>(required, 1)))));
+      // Where one attestor suffices, an old scan must not outweigh another attestor's later one.
+      // After one call for all attestors, the conditions read the newest attestation.
+      if (required == 1 && names.size() > 1 && !IsTrue(conditions)) {
+        tests.push_back(And(Binary(">=", signers, Int(1)), Or(Not(IsScan(subject)), conditions)));
+        job_.Differs(difference::kNewestOfAttestors);
+      }
     }
     return tests;
   }

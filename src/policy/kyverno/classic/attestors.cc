@@ -1,5 +1,6 @@
 #include "policy/kyverno/classic/attestors.h"
 
+#include <algorithm>
 #include <initializer_list>
 #include <string>
 #include <utility>
@@ -15,6 +16,7 @@ namespace {
 
 using doc::Value;
 using provider::ImageCheck;
+using VisitAttestor = absl::FunctionRef<void(const Value&)>;
 using CheckAttestor = absl::FunctionRef<ImageCheck(const Value&)>;
 
 constexpr std::string_view kPemBegin = "-----BEGIN ";
@@ -165,8 +167,30 @@ Attestor ReadAttestor(const Value& entry, const AttestorDefaults& defaults, std:
   return out;
 }
 
+void VisitSet(const Value& set, const std::string& path, const AttestorDefaults& defaults,
+              std::size_t depth, VisitAttestor visit, base::Arena& arena);
+
+// Visits the attestor that `entry` describes, or each attestor of the set that is nested in it.
+void VisitEntry(const Value& entry, const std::string& place, const AttestorDefaults& defaults,
+                std::size_t depth, VisitAttestor visit, base::Arena& arena) {
+  if (const Value* nested = doc::Member(entry, "attestor")) {
+    if (depth < kDeepestAttestor)
+      VisitSet(*nested, place + ".attestor", defaults, depth + 1, visit, arena);
+  } else if (!NamesNoSigner(entry)) {
+    visit(ReadAttestor(entry, defaults, arena.CopyString(place), arena).document);
+  }
+}
+
+void VisitSet(const Value& set, const std::string& path, const AttestorDefaults& defaults,
+              std::size_t depth, VisitAttestor visit, base::Arena& arena) {
+  const std::vector<Value> entries = ExpandKeys(doc::Items(set, "entries"), arena);
+  for (std::size_t i = 0; i < entries.size(); ++i)
+    VisitEntry(entries[i], Index(path + ".entries", i), defaults, depth, visit, arena);
+}
+
 AttestorAnswer CheckSet(const Value& set, const std::string& path, const AttestorDefaults& defaults,
-                        std::size_t depth, CheckAttestor check, base::Arena& arena) {
+                        std::size_t depth, CheckAttestor check, const LastScanOf* last_scan,
+                        base::Arena& arena) {
   const std::vector<Value> entries = ExpandKeys(doc::Items(set, "entries"), arena);
   const Value* count = doc::Member(set, "count");
   AttestorAnswer out;
@@ -175,16 +199,35 @@ AttestorAnswer CheckSet(const Value& set, const std::string& path, const Attesto
                      : entries.size();
   TextList problems{base::ArenaAllocator<std::string_view>(arena)};
   std::size_t unknown = 0;
+  const auto is_outdated = [&](const Value& entry, const std::string& place) {
+    if (last_scan == nullptr || out.required != 1 || entries.size() == 1) return false;
+    std::int64_t last = 0;
+    const auto ask = [&](const Value& attestor) { last = std::max(last, (*last_scan)(attestor)); };
+    VisitEntry(entry, place, defaults, depth, ask, arena);
+    // The other attestors are asked only if this one has signed a scan.
+    const std::int64_t own = last;
+    if (own != 0) VisitSet(set, path, defaults, depth, ask, arena);
+    return own < last;
+  };
   for (std::size_t i = 0; i < entries.size() && out.verified < out.required; ++i) {
     const std::string place = Index(path + ".entries", i);
     ImageCheck::State state = ImageCheck::State::kError;
-    if (const Value* nested = doc::Member(entries[i], "attestor")) {
+    if (is_outdated(entries[i], place)) {
+      state = ImageCheck::State::kRefused;
+      problems.push_back(arena.Join(
+          {place, ": another attestor has signed a later scan, which must meet the conditions"}));
+    } else if (const Value* nested = doc::Member(entries[i], "attestor")) {
       AttestorAnswer inner{state, "attestors are nested too deeply"};
       if (depth < kDeepestAttestor) {
-        inner = CheckSet(*nested, place + ".attestor", defaults, depth + 1, check, arena);
+        inner =
+            CheckSet(*nested, place + ".attestor", defaults, depth + 1, check, last_scan, arena);
       }
       state = inner.state;
       problems.push_back(inner.text);
+    } else if (NamesNoSigner(entries[i])) {
+      // This is not an error, because under Ignore that would also admit what nobody has signed.
+      state = ImageCheck::State::kRefused;
+      problems.push_back(arena.Join({place, ".keyless: the subject is empty: ", kNameTheSigner}));
     } else {
       const Attestor attestor = ReadAttestor(entries[i], defaults, arena.CopyString(place), arena);
       const ImageCheck answer = check(attestor.document);
@@ -207,35 +250,43 @@ AttestorAnswer CheckSet(const Value& set, const std::string& path, const Attesto
   return out;
 }
 
-void VisitSet(const Value& set, const AttestorDefaults& defaults, std::size_t depth,
-              absl::FunctionRef<void(const Value&)> visit, base::Arena& arena) {
-  for (const Value& entry : ExpandKeys(doc::Items(set, "entries"), arena)) {
-    const Value* nested = doc::Member(entry, "attestor");
-    if (nested == nullptr) {
-      visit(ReadAttestor(entry, defaults, "", arena).document);
-    } else if (depth < kDeepestAttestor) {
-      VisitSet(*nested, defaults, depth + 1, visit, arena);
-    }
+AttestorAnswer CheckSets(std::span<const Value> sets, std::string_view path,
+                         const AttestorDefaults& defaults, CheckAttestor check,
+                         const LastScanOf* last_scan, base::Arena& arena) {
+  AttestorAnswer out;
+  for (std::size_t i = 0; i < sets.size(); ++i) {
+    const AttestorAnswer answer =
+        CheckSet(sets[i], Index(path, i), defaults, 0, check, last_scan, arena);
+    if (answer.state == ImageCheck::State::kRefused) return answer;
+    if (out.state == ImageCheck::State::kVerified) out = answer;
   }
+  return out;
 }
 
 }  // namespace
 
+bool NamesNoSigner(const Value& entry) {
+  const Value* keyless = doc::Member(entry, "keyless");
+  return keyless != nullptr && doc::Member(entry, "keys") == nullptr &&
+         doc::Member(entry, "certificates") == nullptr && keyless->StringAt("subject").empty() &&
+         keyless->StringAt("subjectRegExp").empty();
+}
+
 void VisitAttestors(std::span<const Value> sets, const AttestorDefaults& defaults,
-                    absl::FunctionRef<void(const Value&)> visit, base::Arena& arena) {
-  for (const Value& set : sets) VisitSet(set, defaults, 0, visit, arena);
+                    VisitAttestor visit, base::Arena& arena) {
+  for (const Value& set : sets) VisitSet(set, {}, defaults, 0, visit, arena);
 }
 
 AttestorAnswer CheckAttestors(std::span<const Value> sets, std::string_view path,
                               const AttestorDefaults& defaults, CheckAttestor check,
                               base::Arena& arena) {
-  AttestorAnswer out;
-  for (std::size_t i = 0; i < sets.size(); ++i) {
-    const AttestorAnswer answer = CheckSet(sets[i], Index(path, i), defaults, 0, check, arena);
-    if (answer.state == ImageCheck::State::kRefused) return answer;
-    if (out.state == ImageCheck::State::kVerified) out = answer;
-  }
-  return out;
+  return CheckSets(sets, path, defaults, check, nullptr, arena);
+}
+
+AttestorAnswer CheckAttestorsOfScans(std::span<const Value> sets, std::string_view path,
+                                     const AttestorDefaults& defaults, CheckAttestor check,
+                                     LastScanOf last_scan, base::Arena& arena) {
+  return CheckSets(sets, path, defaults, check, &last_scan, arena);
 }
 
 }  // namespace portcullis::policy::kyverno::classic

@@ -13,6 +13,7 @@
 // Pure but for `check`; answers live in the arena.
 
 #include <cstddef>
+#include <cstdint>
 #include <span>
 #include <string_view>
 
@@ -40,13 +41,31 @@ struct AttestorAnswer {
   std::size_t required = 0;
 };
 
+// Returns true if an item of `entries` is a keyless attestor without a subject. Anybody can get a
+// certificate from a public issuer, so such an attestor accepts nobody.
+bool NamesNoSigner(const doc::Value& entry);
+inline constexpr std::string_view kNameTheSigner =
+    "name the signer in `subject` or `subjectRegExp`; the subject `*` accepts every signer";
+
+// Returns when the latest scan that an attestor has signed ended, in nanoseconds since 1970, or 0.
+using LastScanOf = absl::FunctionRef<std::int64_t(const doc::Value& attestor)>;
+
 // Whether every set is content. `sets` has no variables left, and `path` is where it stands.
 // `check` asks about one attestor, in the form that provider::ImageVerifier takes.
 AttestorAnswer CheckAttestors(
     std::span<const doc::Value> sets, std::string_view path, const AttestorDefaults& defaults,
     absl::FunctionRef<provider::ImageCheck(const doc::Value& attestor)> check, base::Arena& arena);
 
-// Calls `visit` for each attestor of `sets`, in the form that `check` gets above.
+// Works like CheckAttestors, but in a set where one entry suffices, an entry does not count if
+// another one has signed a later scan. Otherwise the old, clean scan of a retired key would
+// outweigh the failed scan of its successor.
+AttestorAnswer CheckAttestorsOfScans(
+    std::span<const doc::Value> sets, std::string_view path, const AttestorDefaults& defaults,
+    absl::FunctionRef<provider::ImageCheck(const doc::Value& attestor)> check, LastScanOf last_scan,
+    base::Arena& arena);
+
+// Calls `visit` for each attestor of `sets` that names a signer, in the form that `check` gets
+// above.
 void VisitAttestors(std::span<const doc::Value> sets, const AttestorDefaults& defaults,
                     absl::FunctionRef<void(const doc::Value& attestor)> visit, base::Arena& arena);
 

@@ -173,6 +173,7 @@ class AuthorNotes {
           "fill in the field, or remove it");
     }
     if (rule.validate) ImagesOfDeletions(rule, path);
+    for (const model::ImageCheck& entry : rule.images) UnsignedAttestations(entry.value, at(entry));
   }
 
   // Warns of the variables that do not compile in the conditions of an exception or a cleanup
@@ -193,6 +194,21 @@ class AuthorNotes {
     note.error.hint = std::move(hint);
     note.is_sure = is_sure;
     notes_.push_back(std::move(note));
+  }
+
+  // An attestation takes its signers from its entry if it names none, also from the deprecated
+  // fields `key` and `issuer`.
+  void UnsignedAttestations(const Value& entry, const std::string& path) {
+    if (!doc::Items(entry, "attestors").empty() || !entry.StringAt("key").empty() ||
+        !entry.StringAt("issuer").empty())
+      return;
+    const auto attestations = doc::Items(entry, "attestations");
+    for (std::size_t i = 0; i < attestations.size(); ++i) {
+      if (!doc::Items(attestations[i], "attestors").empty()) continue;
+      Say(Index(Child(path, "attestations"), i),
+          "neither this attestation nor its entry has attestors, so every image fails",
+          "name the signers in `attestors`");
+    }
   }
 
   // A deletion has no `images`. That surprises the author of a rule that names DELETE, and the

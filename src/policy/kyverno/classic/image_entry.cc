@@ -1,11 +1,13 @@
 #include "policy/kyverno/classic/image_entry.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <span>
 #include <utility>
 
 #include "doc/accessors.h"
+#include "go/unix_time.h"
 #include "pattern/operators.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/classic/validate.h"
@@ -96,6 +98,22 @@ ImageCheck AskVerifier(RuleRun& run, std::string_view image, const Value& attest
     ExplainAttestor(run.request, run.policy.info, image, attestor,
                     attestation.is_null() ? "" : "an attestation", check);
   return check;
+}
+
+// Notary signs the predicate itself, and cosign a statement that holds it.
+Value PredicateOf(const Value& signed_document, const AttestorDefaults& defaults) {
+  return defaults.notary ? signed_document : MapAt(signed_document, "predicate");
+}
+
+// Returns when the latest of the verified scans ended, or 0 if there is none.
+std::int64_t LastScanIn(const ImageCheck& check, const AttestorDefaults& defaults) {
+  std::int64_t last = 0;
+  for (const Value& signed_document : check.payloads) {
+    const Value metadata = MapAt(PredicateOf(signed_document, defaults), "metadata");
+    last =
+        std::max(last, go::ParseUnixNanoseconds(metadata.StringAt("scanFinishedOn")).value_or(0));
+  }
+  return last;
 }
 
 // An attestation does not count if another attestor of `sets` has signed one in a newer storage.
@@ -224,9 +242,6 @@ RuleResult ImageEntry::VerifyAttestations(RuleRun& run, const Value& who,
                                           const AttestorDefaults& defaults, std::string_view image,
                                           const Value& credentials) const {
   base::Arena& arena = run.arena();
-  // Without attestors any keyless identity will do.
-  const Value anybody =
-      OneAttestor(doc::WithEntry(arena, Value::EmptyMap(), "keyless", Value::EmptyMap()), arena);
   const auto items = doc::Items(who, "attestations");
   const Context::Level level(run.context);
   std::optional<RuleResult> undecided;
@@ -239,24 +254,35 @@ RuleResult ImageEntry::VerifyAttestations(RuleRun& run, const Value& who,
       return RuleResult::Of(Outcome::kFail, run.Join({path, ": missing type"}));
     }
     const Value document = AttestationDocument(rule.name, type, defaults.notary, arena);
-    const auto sets = doc::Items(items[i], "attestors");
+    const bool has_attestors = !doc::Items(items[i], "attestors").empty();
+    const auto sets = doc::Items(has_attestors ? items[i] : who, "attestors");
+    if (sets.empty()) {
+      return RuleResult::Of(
+          Outcome::kFail, run.Join({path, ": missing attestors: name the signers in `attestors`"}));
+    }
+    // Each attestor is asked once, because every answer takes memory for its attestations.
+    std::map<std::string_view, ImageCheck> answers;
+    const auto ask = [&](const Value& attestor) -> const ImageCheck& {
+      const auto [known, is_new] = answers.try_emplace(attestor.StringAt("name"));
+      if (is_new) known->second = AskVerifier(run, image, document, attestor, credentials);
+      return known->second;
+    };
+    const auto last_scan = [&](const Value& one) { return LastScanIn(ask(one), defaults); };
     Value payload;
-    const AttestorAnswer answer = CheckAttestors(
-        sets.empty() ? anybody.as_list() : sets, Child(path, "attestors"), defaults,
+    const AttestorAnswer answer = CheckAttestorsOfScans(
+        sets, has_attestors ? Child(path, "attestors") : ".attestors", defaults,
         [&](const Value& attestor) {
           ImageCheck check =
-              UnlessSuperseded(AskVerifier(run, image, document, attestor, credentials), run, image,
-                               document, sets, defaults, credentials);
+              UnlessSuperseded(ask(attestor), run, image, document, sets, defaults, credentials);
           for (const Value& signed_document : check.payloads) {
-            const Value predicate =
-                defaults.notary ? signed_document : MapAt(signed_document, "predicate");
+            const Value predicate = PredicateOf(signed_document, defaults);
             ImageCheck holds = Conditional(run, rule, type, image, predicate);
             if (holds.state != ImageCheck::State::kVerified) return holds;
             if (payload.is_null()) payload = predicate;
           }
           return check;
         },
-        arena);
+        last_scan, arena);
     if (answer.state != ImageCheck::State::kVerified) {
       const RuleResult problem = RuleResult::Of(
           OutcomeOf(answer), run.Join({"image attestations verification failed, verifiedCount: ",

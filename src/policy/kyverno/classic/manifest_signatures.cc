@@ -1,6 +1,7 @@
 #include "policy/kyverno/classic/manifest_signatures.h"
 
 #include <ctime>
+#include <utility>
 
 #include "doc/edit.h"
 #include "doc/literals.h"
@@ -135,9 +136,9 @@ ImageCheck VerifyManifestSigner(const SignedManifest& manifest, const Value& att
   };
   const std::string count = std::to_string(manifest.signatures.size());
   std::string trials;
-  // A wrong key is reported as an error, as in Kyverno. But a refusal with a KMS key is a failure,
-  // so that it denies even under `failurePolicy: Ignore`.
-  bool is_error = has_key && !in_kms;
+  // A signature that does not verify is a failure, so that it denies under `failurePolicy: Ignore`
+  // as a missing one does.
+  bool is_error = false;
   for (std::size_t i = 0; i < manifest.signatures.size(); ++i) {
     ImageCheck result = check(manifest.signatures[i]);
     if (result.state == kVerified) return result;
@@ -146,8 +147,10 @@ ImageCheck VerifyManifestSigner(const SignedManifest& manifest, const Value& att
         {i == 0 ? "" : " ", "\"[publickey 1/1] [signature ", std::to_string(i + 1), "/", count,
          "] error: cosign.VerifyBlobCmd.Exec() returned an error: ", result.text, "\""});
   }
-  return {is_error ? kError : kRefused, "failed to verify signature: verification failed for " +
-                                            count + " signature. all trials: [" + trials + "]"};
+  std::string text = "failed to verify signature: verification failed for " + count +
+                     " signature. all trials: [" + trials + "]";
+  if (has_key && !is_error) text += "; sign the manifest with a key that the policy names";
+  return {is_error ? kError : kRefused, std::move(text)};
 }
 
 }  // namespace portcullis::policy::kyverno::classic
