@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <span>
 #include <unordered_map>
 #include <utility>
 
@@ -16,6 +17,9 @@ namespace portcullis::testfile {
 namespace {
 
 using doc::Value;
+
+constexpr std::string_view kCorrectTheRule =
+    "; correct the rule's name or what it matches, or expect skip";
 
 std::string_view Segment(std::string_view text, std::size_t at, std::size_t end) {
   return text.substr(at, end == std::string_view::npos ? end : end - at);
@@ -108,6 +112,7 @@ class Matcher {
         Note("matches no resource", "");
       }
     }
+    RequireExpectedObject();
     ApplyStrictness();
   }
 
@@ -347,19 +352,31 @@ class Matcher {
 
   void AddExcluded(const Subject& subject) {
     Row row = NewRow(expectation_.rule, subject.Key());
-    row.ok = row.expected != "fail" || IsBystander(subject);
+    row.ok = row.expected == "pass" || row.expected == "skip" || IsBystander(subject);
     // Whoever expects `skip` does check something: the row fails once the policy matches.
     row.vacuous = row.ok && row.expected != "skip";
     row.actual = "skip";
     row.reason = "Excluded";
     row.message = "the policy does not apply to the resource";
-    if (!row.ok) row.message += "; correct the rule's name or what it matches, or expect skip";
+    if (!row.ok) row.message += kCorrectTheRule;
     if (row.vacuous) {
       Note("policy " + expectation_.policy + " does not apply to " + subject.Key() +
                ", so the row checks nothing",
            "");
     }
     out_.rows.push_back(std::move(row));
+  }
+
+  // An expected object is compared only where the rule applies. One such resource suffices, because
+  // a name also selects its namesakes in other namespaces.
+  void RequireExpectedObject() {
+    if (expectation_.patched_resources.empty() && expectation_.generated_resources.empty()) return;
+    const std::span<Row> rows = std::span(out_.rows).subspan(first_);
+    if (skipped_ || !std::ranges::all_of(rows, &Row::vacuous)) return;
+    for (Row& row : rows) {
+      row.ok = row.vacuous = false;
+      row.message += kCorrectTheRule;
+    }
   }
 
   void AddNotFound(const Subject& subject) {

@@ -214,3 +214,33 @@ class TestFiles(Admission):
             self.write("kyverno-test.yaml", test)
             with self.subTest(names):
                 self.cli("test .", status)
+
+    def test_an_expected_effect_needs_a_rule_that_applies(self):
+        def in_namespace(name, one):
+            return one | {"metadata": one["metadata"] | {"namespace": name}}
+
+        labelled = pod() | {"metadata": {"name": "web", "namespace": "lab", "labels": {"team": "a"}}}
+        made = obj("v1", "ConfigMap", "made", metadata={"namespace": "lab"}, data={"a": "b"})
+        mutate = {"patchStrategicMerge": {"metadata": {"labels": {"team": "a"}}}}
+        generate = {"apiVersion": "v1", "kind": "ConfigMap", "name": "made", "namespace": "lab"}
+        generate["data"] = {"data": made["data"]}
+        self.write("made.yaml", made)
+        self.write("patched.yaml", labelled, in_shop(pod()))
+        patched, generated = {"patchedResources": "patched.yaml"}, {"generatedResource": "made.yaml"}
+        for rule, expected, namespaces, status in (
+            ({"mutate": mutate}, patched, ["shop"], 1),
+            ({"mutate": mutate}, patched, ["shop", "lab"], 0),
+            ({"mutate": mutate}, patched | {"result": "skip"}, ["shop"], 0),
+            ({"generate": generate}, generated, ["shop"], 1),
+            ({"generate": generate}, generated, ["shop", "lab"], 0),
+            ({"validate": {"deny": {}}}, {"result": "warn"}, ["shop"], 1),
+            ({"validate": {"deny": {}}}, {"result": "error"}, ["shop"], 1),
+            ({"validate": {"deny": {}}}, {}, ["shop"], 0),
+        ):
+            self.write("p.yaml", classic("p", exclude={"any": [{"resources": {"namespaces": ["shop"]}}]}, **rule))
+            self.write("r.yaml", *(in_namespace(name, pod()) for name in namespaces))
+            row = {"policy": "p", "rule": "main", "kind": "Pod", "resources": ["web"], "result": "pass"} | expected
+            test = obj("cli.kyverno.io/v1alpha1", "Test", "t", policies=["p.yaml"], resources=["r.yaml"], results=[row])
+            self.write("kyverno-test.yaml", test)
+            with self.subTest(expected=expected, namespaces=namespaces):
+                self.cli("test .", status, *["or expect skip"] * status)
