@@ -132,7 +132,8 @@ src/policy/kyverno/classic/*:
 src/policy/kyverno/classic:
   tests: [recorded/kyverno-conditions, recorded/kyverno-patterns, recorded/variable-substitution, cli/action_overrides_test, cli/author_mistakes_test,
           cli/classic_test, cli/config_map_templates_test, cli/empty_fields_test, cli/existing_violations_test, cli/merges_and_deletions_test,
-          cli/convert_fields_test, cli/namesake_kinds_test, cli/requester_roles_test, cli/signed_manifests_test, cli/webhook_plan_test]
+          cli/convert_fields_test, cli/namesake_kinds_test, cli/requester_roles_test, cli/signed_manifests_test, cli/trusted_signers_test,
+          cli/webhook_plan_test]
 src/policy/kyverno/*/*image*:
   tests: [cli/image_cases_test, cli/image_fields_test, cli/image_updates_test, cli/kyverno_1_20_images_test]
   slow: [cli/image_rules_test, cli/server_images_test]
@@ -152,6 +153,8 @@ src/telemetry:
   tests: [unit/pc_server_test, cli/compatibility_test, cli/kyverno_pipelines_test, cli/overload_test]
   slow: [cli/serve_test]
   e2e: [guarantees, monitoring]
+src/world/hints/provable_mistakes.*:
+  tests: [cli/provable_mistakes_test]
 src/world:
   tests: [recorded/apiserver, recorded/kyverno-chainsaw, recorded/kyverno-golden, cli/advice_test, cli/apply_test, cli/classic_test, cli/context_test,
           cli/documents_test, cli/exception_scope_test, cli/kyverno_apply_test, cli/messages_test, cli/mistakes_test, cli/secrets_test, cli/silence_test,
@@ -219,7 +222,7 @@ src/server/policy_effects.*:
   tests: [cli/policy_effects_test]
   e2e: [on_call]
 src/server/write_mistakes.*:
-  tests: [cli/write_mistakes_test]
+  tests: [cli/provable_mistakes_test, cli/write_mistakes_test]
   e2e: [on_call]
 
 # Command line
@@ -283,7 +286,7 @@ src/convert:
 src/convert/repository:
   tests: [extra/convert_replace_test]
 src/convert/rules:
-  tests: [cli/convert_images_test]
+  tests: [cli/convert_images_test, cli/trusted_signers_test]
 src/migrate:
   tests: [cli/advice_test, cli/difference_rows_test, cli/generated_values_test, cli/migrate_check_test]
   e2e: [beside, migration, migration_commits, migration_helm3, migration_plan, migration_steps]

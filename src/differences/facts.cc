@@ -28,6 +28,7 @@
 #include "policy/kyverno/common/ttl.h"
 #include "schema/schema.h"
 #include "variables/scan.h"
+#include "world/hints/provable_mistakes.h"
 #include "world/policy_reads.h"
 
 namespace portcullis::differences {
@@ -340,6 +341,11 @@ class FactWriter {
     AddFields(rule.spec, "", rule.family == Family::kKyvernoClassic, fields);
     const auto ttl = policy::kyverno::ReadTimeToLive(rule.document, 0);
     const bool is_rewritten = rule.family == Family::kKyvernoCel && !one.controllers.empty();
+    Texts mistakes;
+    if (number == 0 || all_[number - 1].rule.document.bits() != rule.document.bits()) {
+      for (auto& found : world::FindProvableMistakes(rule.document))
+        mistakes.insert(std::move(found.error.path));
+    }
     return Map({
         {"subject", Text(one.subject)},
         {"kind", Text(rule.document.StringAt("kind"))},
@@ -361,6 +367,7 @@ class FactWriter {
                          {"mutatesTemplates", Value::Bool(one.mutates_templates)}})},
         {"generation", Generation(rule)},
         {"hasUnreadableTtl", Value::Bool(ttl && ttl->is_meant_to_end)},
+        {"provableMistakes", List(mistakes)},
         {"checksDebugging", Value::Bool(ChecksDebugging(rule))},
         {"fields", fields.Build(arena_)},
         {"reads", Reads(rule)},

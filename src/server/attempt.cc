@@ -112,7 +112,7 @@ bool Attempt::Prepare(const match::AdmissionRequest& request, engine::Options& o
 
 void Attempt::CheckPolicy(const match::AdmissionRequest& request, engine::Answer& answer) {
   ServerState& state = in_.state;
-  if (!state.ignores_failures) RefuseCertainFailure(request, in_.generation, answer, in_.arena);
+  RefuseNewMistakes(request, in_.generation, state.ignores_failures, answer, in_.arena);
   if (state.permissions && answer.allowed) {
     session_.emplace(*state.cluster, in_.review.memo, in_.arena, in_.review.deadline);
     CheckPermissions(request.object, *state.permissions, in_.generation, *session_,

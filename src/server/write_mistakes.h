@@ -14,10 +14,11 @@
 
 namespace portcullis::server {
 
-// Denies the write if the policy would deny every object that it matches because of an error. The
-// write stays allowed if the stored version has the same failure, so that it can be edited.
-void RefuseCertainFailure(const match::AdmissionRequest& request, const Generation& generation,
-                          engine::Answer& answer, base::Arena& arena);
+// Denies the write if it introduces a provable mistake, or an error for which the policy would deny
+// every object that it matches. What the stored version already has is allowed, so that it can be
+// edited. If `ignores_failures` is true, an error denies no object, and so does not count.
+void RefuseNewMistakes(const match::AdmissionRequest& request, const Generation& generation,
+                       bool ignores_failures, engine::Answer& answer, base::Arena& arena);
 
 // Adds as many of the warnings as the API server passes on beside those that `answer` has, so call
 // it last. It starts no further search once it has used `cpu_time`. If anything is left out, the

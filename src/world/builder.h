@@ -76,6 +76,9 @@ struct Options {
   // Take over the leniency of Kyverno's command line: what the API server would refuse in a native
   // policy, but is easily completed, is a warning and not an error.
   bool lenient = false;
+  // If this is set, it gets each provable mistake (hints/provable_mistakes.h) in place of a
+  // warning, unless the document was exported from a cluster. The document loads either way.
+  std::function<void(const base::Error&)> refuse_mistake;
   // Whether PolicyExceptions among the objects under test exempt anybody. The author of a manifest
   // could excuse it unnoticed.
   bool exceptions_within_resources = false;

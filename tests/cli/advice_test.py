@@ -101,7 +101,9 @@ class Advice(Scenario):
         )
         for policy, one, field in emptied:
             self.write("p.yaml", policy, one)
-            self.cli("check --strict p.yaml", 1, field + ": it is empty", "delete the exception if nothing is")
+            # An error needs a list that was the only limit, and here `namespaces` is another.
+            status = 1 if field in ("validations", "names", "operations") else 2
+            self.cli("check --strict p.yaml", status, field + ": it is empty", "delete the exception if nothing is")
         self.write("p.yaml", LATEST, exception("ops", matchConditions=LEGACY, images=["a:latest"]))
         self.cli("check --strict p.yaml", 0)
         self.assertEqual(self.denied(), ["bank"])

@@ -69,3 +69,32 @@ class NarrowRows(Scenario):
         ):
             manifests = {"attestors": [{"entries": [{"keys": keys}]}]} | fields
             self.assertEqual(self.names("manifest-options", validate={"manifests": manifests}), differs)
+
+    def test_signers_that_only_kyverno_trusts(self):
+        def verifying(*entries, count=None, **entry):
+            attestors = [{"entries": list(entries)} | ({"count": count} if count else {})] * bool(entries)
+            return {"imageReferences": ["*"], "attestors": attestors} | entry
+
+        def scanning(*entries, count=None):
+            return verifying(attestations=[{"type": "a", "attestors": verifying(*entries, count=count)["attestors"]}])
+
+        def keyless(**identity):
+            return {"keyless": {"rekor": {"url": "https://rekor.example.com"}} | identity}
+
+        key = {"keys": {"secret": {"name": "a", "namespace": "a"}}}
+        for row, entry, differs in (
+            ("unnamed-signers", verifying(keyless()), True),
+            ("unnamed-signers", scanning(keyless(subject="{{ request.namespace }}")), True),
+            ("unnamed-signers", verifying(issuer="a"), True),
+            ("unnamed-signers", verifying(keyless(subject="a"), keyless(subjectRegExp="a")), False),
+            ("attestations-without-attestors", verifying(key, attestations=[{"type": "a"}]), True),
+            ("attestations-without-attestors", scanning(key), False),
+            ("outdated-scans", scanning(key, keyless(subject="a"), count=1), True),
+            ("outdated-scans", scanning(key, keyless(subject="a")), False),
+            ("outdated-scans", scanning(key, count=1), False),
+            ("outdated-scans", verifying(key, keyless(subject="a"), count=1), False),
+        ):
+            self.assertEqual(self.names(row, verifyImages=[entry]), differs, (row, entry))
+        for entry, differs in ((key, True), (keyless(subject="a"), False)):
+            manifests = {"attestors": [{"entries": [entry]}]}
+            self.assertEqual(self.names("wrong-manifest-signatures", validate={"manifests": manifests}), differs)

@@ -2,6 +2,7 @@
 // that the API server writes to `status.typeChecking`, names that lead nowhere, unused variables.
 
 #include <algorithm>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -78,6 +79,7 @@ class CheckCheckRun {
     world::Options out;
     out.unread_hint = "leave it out with --exclude";
     out.unbound_deny = true;
+    out.refuse_mistake = std::bind_front(&DiagnosticSink::ErrorUnlessAccepted, &sink_);
     out.exceptions = {args_.exception_namespaces, args_.self_service_exceptions};
     if (args_.static_manifests)
       out.more_policies = [this] { return webhooks::NewHookLoader(hooks_); };

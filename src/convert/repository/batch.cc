@@ -4,16 +4,19 @@
 #include <mutex>
 #include <span>
 #include <string>
+#include <utility>
 
 #include "convert/repository/conflicts.h"
 #include "project/system/parallel.h"
+#include "world/hints/provable_mistakes.h"
+#include "world/policy_sources.h"
 
 namespace portcullis::convert {
 namespace {
 
-Conversion ConvertUnlessTemplate(const input::Document& policy,
-                                 std::span<const input::Document* const> exceptions,
-                                 const Inputs& inputs, const Options& options) {
+Conversion ConvertOrDecline(const input::Document& policy,
+                            std::span<const input::Document* const> exceptions,
+                            const Inputs& inputs, const Options& options) {
   std::vector<input::Document> documents = {policy};
   for (const input::Document* exception : exceptions) documents.push_back(*exception);
   for (const input::Document& document : documents) {
@@ -23,7 +26,18 @@ Conversion ConvertUnlessTemplate(const input::Document& policy,
                       std::string(document.file) + " is a template; convert what it renders");
     return declined;
   }
-  return Convert(policy, std::span(documents).subspan(1), options);
+  Conversion conversion = Convert(policy, std::span(documents).subspan(1), options);
+  if (conversion.state == Conversion::State::kInvalid) return conversion;
+  // A translation keeps the effect of a provable mistake, but no check could find it there.
+  Conversion declined;
+  declined.state = Conversion::State::kDeclined;
+  for (const input::Document& document : documents) {
+    for (world::ProvableMistake& mistake : world::FindProvableMistakes(document.root)) {
+      mistake.error.span = world::LocateError(document, mistake.error);
+      declined.problems.push_back(std::move(mistake.error));
+    }
+  }
+  return declined.problems.empty() ? std::move(conversion) : std::move(declined);
 }
 
 }  // namespace
@@ -37,7 +51,7 @@ std::vector<Conversion> ConvertAll(const Inputs& inputs, const Options& options,
   auto last_progress = std::chrono::steady_clock::now();
   project::RunInParallel(conversions.size(), batch.threads, [&](std::size_t i) {
     const input::Document& policy = inputs.policies()[i];
-    conversions[i] = ConvertUnlessTemplate(policy, batch.exceptions_of(policy), inputs, options);
+    conversions[i] = ConvertOrDecline(policy, batch.exceptions_of(policy), inputs, options);
     const std::lock_guard lock(mutex);
     const auto now = std::chrono::steady_clock::now();
     if (++finished == conversions.size() || now - last_progress < kProgressInterval) return;

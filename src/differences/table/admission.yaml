@@ -37,7 +37,7 @@
 - id: label-patterns
   about: A label or annotation in a pattern that is not a string
   peer: If that pattern has both `metadata` and `spec`, Kyverno accepts or rejects the policy at random
-  what: Portcullis accepts a policy whose pattern gives a label or annotation a value that is not a string, such as an unquoted `true`
+  what: Portcullis loads a stored policy whose pattern gives a label or annotation a value that is not a string, such as an unquoted `true`
   reason: If Kyverno happened to accept such a policy, the policy must keep working after you migrate
   advice: Put the value in quotes
   directions: [admits-more, kyverno-fails]
@@ -563,6 +563,16 @@
     (type(f.value.?resources.orValue(null)) == map ? f.value.resources.map(k, f.value.resources[k]) : [])]
     .exists(values, values.exists(v, v in [[], {}]) && values.all(v, v in [[], {}, '', null])))
   request: blamed
+- id: provable-mistakes
+  about: A policy or exception with a part that cannot do what it says
+  peer: Kyverno 1.19 stores such a policy or exception, and ignores the part
+  what: "Portcullis refuses a write that introduces a [provable mistake](reference/checking-files/check.md#provable-mistakes), such as `namespaces: []` as an exception's only limit, or a second item in a pattern's list. A stored policy or exception that has one still loads, and you can edit it"
+  reason: The part checks nothing or exempts everything, and no request would show that
+  advice: Correct the fields that `portcullis check` names, before you create the object again or restore it into a new cluster
+  directions: [denies-more]
+  level: attention
+  policy: rule.provableMistakes
+  request: m.request.operation == 'INSTALL' && m.request.object == rule.document
 - id: rules-with-only-assert
   about: A rule whose only check is `assert`
   peer: Kyverno evaluated such a rule before version 1.19, and now rejects it too

@@ -152,9 +152,9 @@
   reason: The value is a pattern
   directions: [other-message]
 - id: expected-failures
-  about: A test that expects `fail` of a rule that does not apply
-  peer: In Kyverno's CLI, such a case passes
-  what: If a test expects `fail`, and the rule does not apply to the resource, the case fails in Portcullis
+  about: A test that expects an effect of a rule that does not apply
+  peer: In the CLI of Kyverno 1.19, such a case passes
+  what: If a test expects `fail`, `warn` or `error`, and the rule does not apply to the resource, the case fails in Portcullis. So does a case that expects `pass` with a patched or generated object, if the rule applies to none of its resources
   reason: The test would go on passing after the rule was switched off or renamed
   advice: Correct the rule's name or what it matches, or expect `skip`
   directions: [other-message]

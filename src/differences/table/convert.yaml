@@ -117,6 +117,12 @@
   reason: CEL can read only one attestation of a type. Portcullis gives it [the newest](reference/signatures.md#where-attestations-come-from), and Kyverno the one that the registry lists last
   directions: [admits-more]
   scope: conversion
+- id: convert-newest-of-attestors
+  about: Scans from several attestors
+  what: If one of several attestors suffices and they have signed different scans, the new policy requires the scan with the latest signed time to meet the conditions. The classic rule went by `scanFinishedOn` alone
+  reason: CEL cannot choose among attestations. Portcullis gives it [the newest](reference/signatures.md#where-attestations-come-from), and Kyverno 1.19 that of the attestor that the policy lists last
+  directions: [admits-more, denies-more]
+  scope: conversion
 - id: convert-unlogged-attestations
   level: attention
   about: Attestations with `ignoreTlog`

@@ -123,6 +123,52 @@
   reason: Adding a field must not widen who is trusted
   advice: Use two attestor entries if either should do
   directions: [denies-more]
+- id: unnamed-signers
+  about: A classic keyless attestor without a subject
+  peer: Kyverno 1.19 accepts the signature of anybody who has a certificate from the issuer
+  what: In Portcullis, a classic keyless attestor accepts nobody if it has neither `subject` nor `subjectRegExp`, or if a variable leaves them empty
+  reason: Anybody can get a certificate from a public issuer. Cosign and an ImageValidatingPolicy also need a subject
+  advice: 'Name the signer. To trust everybody whom your own CA has certified, write `subject: "*"`'
+  directions: [denies-more]
+  level: attention
+  policy: >-
+    rule.family == 'classic' && rule.fields.exists(f, type(f.value) == map &&
+    (f.path.endsWith('entries/keyless') ||
+    f.path == 'verifyImages' && !(f.value.?issuer.orValue('') in [null, '']) && f.value.?key.orValue('') in [null, '']) &&
+    [f.value.?subject.orValue(''), f.value.?subjectRegExp.orValue('')].all(s, type(s) != string || s.matches('^([{][{].*[}][}])?$')))
+- id: attestations-without-attestors
+  about: An attestation without `attestors` in a classic rule
+  peer: Kyverno 1.19 accepts the attestation of any keyless signer, and none that a key has signed
+  what: If an item of `attestations` has no `attestors`, Portcullis requires the attestors of its `verifyImages` entry to have signed it. If the entry has none either, every image fails
+  reason: A stranger's statement must not satisfy a rule that trusts only your key
+  advice: Name the signers in the attestation's own `attestors`
+  directions: [admits-more, denies-more]
+  level: attention
+  policy: >-
+    rule.family == 'classic' && rule.fields.exists(f, f.path == 'verifyImages' && type(f.value) == map &&
+    [f.value.?key.orValue(''), f.value.?issuer.orValue('')].all(s, s in [null, '']) &&
+    type(f.value.?attestations.orValue(null)) == list && f.value.attestations.exists(a, type(a) == map && a.?attestors.orValue(null) in [null, []]))
+- id: outdated-scans
+  about: Scans from several attestors of a classic rule
+  peer: In Kyverno 1.19, the rule passes if the scan of any one attestor meets its conditions
+  what: "If one of several attestors suffices in a classic rule, as with `count: 1`, Portcullis does not count an attestor if another one has signed a scan with a later `scanFinishedOn`"
+  reason: After you rotate a key, an old, clean scan that the retired key signed must not hide a newer one that failed
+  advice: Fix the findings of the latest scan, and scan the image again
+  directions: [denies-more]
+  policy: >-
+    rule.family == 'classic' && rule.fields.exists(f, f.path.startsWith('verifyImages/attestations')) &&
+    rule.fields.exists(f, f.key in ['attestors', 'attestor'] && type(f.value) == map && f.value.?count.orValue(0) == 1 &&
+    type(f.value.?entries.orValue(null)) == list && (size(f.value.entries) > 1 ||
+    rule.fields.exists(k, k.key == 'publicKeys' && type(k.value) == string && size(k.value.split('-----BEGIN ')) > 2)))
+- id: wrong-manifest-signatures
+  about: A manifest whose signature does not match the public key
+  peer: "Kyverno 1.19 reports an error, so `failurePolicy: Ignore` admits the object"
+  what: "If the signature of a manifest does not match the public key of a `validate.manifests` rule, the rule fails in Portcullis. The object is then denied even with `failurePolicy: Ignore`"
+  reason: A wrong signature must not be worth more than none
+  advice: Sign the manifest with a key that the policy names
+  directions: [denies-more, other-message]
+  policy: >-
+    rule.family == 'classic' && rule.fields.exists(f, f.path.startsWith('validate/manifests/attestors/') && f.key == 'keys')
 - id: plain-http-registries
   about: A registry without TLS at a private address, or with a name that ends in `.localhost`
   peer: Kyverno falls back to HTTP for private addresses, and for names that end in `.localhost`

@@ -86,6 +86,10 @@ class DiagnosticSink {
 
   void Error(const base::Error& error) { Add(error, input::Severity::kError); }
   void Warning(const base::Error& error) { Add(error, input::Severity::kWarning); }
+  // Reports an error that a baseline can accept, under the entry that a warning would have.
+  void ErrorUnlessAccepted(const base::Error& error) {
+    if (!IsExcused({input::Severity::kWarning, error})) Error(error);
+  }
   // Works like Warning for each item. But if a group has more than `most` warnings, people see only
   // their count, unless ShowDetails is on.
   void FoldWarnings(std::span<const FoldableWarning> warnings, std::size_t most);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <deque>
+#include <functional>
 #include <utility>
 
 #include "base/progress_counter.h"
@@ -29,13 +30,15 @@ namespace {
 
 using doc::Value;
 
-world::Options WorldOptionsOf(const Options& options) {
+world::Options WorldOptionsOf(const Options& options, DiagnosticSink& sink) {
   using Answer = provider::AuthorizationDecision::Answer;
   world::Options out;
   if (options.evaluation.unread_hint != nullptr) out.unread_hint = options.evaluation.unread_hint;
   out.unbound_deny = !options.evaluation.needs_bindings && !options.scan.cluster_policies;
   out.exceptions_within_resources = options.exceptions_within_resources;
   const ScanOptions& scan = options.scan;
+  if (options.evaluation.has_gate && !scan.enabled)
+    out.refuse_mistake = std::bind_front(&DiagnosticSink::ErrorUnlessAccepted, &sink);
   const bool sees_all = scan.enabled && scan.namespaces.empty() && scan.names.empty() &&
                         scan.selector.empty() && !scan.cluster_scoped_only;
   out.exceptions = {options.exception_namespaces, options.self_service_exceptions,
@@ -116,7 +119,7 @@ bool IsUnderTest(const input::Document& document, const Options& options) {
 Session::Session(const Options& options, DiagnosticSink& sink, bool also_renders_charts_alone)
     : options_(options),
       sink_(sink),
-      inputs_(WorldOptionsOf(options), sink, SearchOf(options, also_renders_charts_alone)) {}
+      inputs_(WorldOptionsOf(options, sink), sink, SearchOf(options, also_renders_charts_alone)) {}
 
 void Session::Load() {
   const std::vector<ClusterCrd> crds = ReadClusterKinds(options_, sink_);

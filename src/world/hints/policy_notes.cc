@@ -11,6 +11,7 @@
 #include "input/oci_inputs.h"
 #include "json/json.h"
 #include "policy/common/kinds.h"
+#include "world/hints/provable_mistakes.h"
 #include "world/scopes.h"
 
 namespace portcullis::world {
@@ -242,6 +243,12 @@ std::vector<base::Error> PolicyNotes(const input::Document& policy) {
       spec != nullptr && policy.kind == "PolicyException") {
     doc::Path path = {"spec"};
     NoteEmptyLimits(*spec, path, out);
+    // An emptied list that was the only limit is a provable mistake, and is reported as such.
+    if (!out.empty()) {
+      for (const ProvableMistake& mistake : FindProvableMistakes(policy.root))
+        std::erase_if(out,
+                      [&](const base::Error& note) { return note.path == mistake.error.path; });
+    }
   }
   const policy::PolicyKind* kind = policy::FindPolicyKind(policy.kind);
   if (kind == nullptr) return out;

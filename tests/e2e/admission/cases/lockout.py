@@ -12,9 +12,18 @@ CHANGES = ["CREATE", "UPDATE", "DELETE"]
 def test_invalid_policies(site):
     locked = {"all": [{"key": "{{ request.object.metadata.name }}", "operator": "Equals", "value": "locked"}]}
     broken = classic("broken", deny("{{ nonsense( }}", "Equals", 1), preconditions=locked)
-    site.put(broken)
+    owners = {"=(ownerReferences)": [{"name": "!forbidden"}, {"kind": "Ignored"}]}
+    mistaken = classic("mistaken", {"pattern": {"metadata": {"name": "!mistaken"} | owners}})
+    site.put(broken, mistaken)
     site.replica()
     site.enact(validating("good", "true"))
+    site.expect("a provable mistake is rejected", mistaken | {"metadata": {"name": "copy"}}, "is never checked")
+    site.expect("a policy that was stored with one is enforced", config_map("mistaken"), "/metadata/name/")
+    edit = site.patch(mistaken, {"spec": {"failurePolicy": "Ignore"}})
+    check("... and can be edited", edit.allowed, edit)
+    owners["=(ownerReferences)"].append({"uid": "ignored"})
+    edit = site.patch(mistaken, {"spec": {"rules": mistaken["spec"]["rules"]}})
+    check("... but not get another", not edit.allowed and "is never checked" in edit.message, edit)
     site.expect("an invalid policy is rejected", validating("typo", "oldObjet.a"), "oldObjet")
     edit = site.patch(validating("good"), {"spec": {"validations": [{"expression": "oldObjet.a"}]}})
     check("so is an edit that breaks a valid one", not edit.allowed and "oldObjet" in edit.message, edit)
