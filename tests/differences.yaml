@@ -253,14 +253,6 @@
   data: kyverno-golden/kyverno-cli
   when: {documents.*.kind: MutatingPolicy, documents.*.subresources: '*'}
   answer: [pass (success), test exit 0]
-- id: golden-image-policies-without-registry
-  what: An image policy that does not match the object
-  why: In a cluster, Kyverno skips such a policy too
-  permissive: true
-  kind: kyverno-golden
-  data: kyverno-golden/kyverno-cli
-  when: {documents.*.kind: ImageValidatingPolicy}
-  answer: test exit 0
 - id: new-objects-are-not-there-yet
   what: A lookup of the object that is being created
   why: In a cluster, an object does not exist yet while its creation is being checked
@@ -537,6 +529,13 @@
   data: kyverno-golden
   when: {policies.**.generate.foreach: '*', policies.**.preconditions: '*', expect.results.*.result: skip}
   answer: ': nothing'
+- id: golden-wrong-manifest-signatures
+  what: A manifest whose signature does not match the public key
+  why: A wrong signature must not be worth more than none
+  kind: kyverno-golden
+  data: kyverno-golden/kyverno-cli
+  when: {documents.*.spec.rules.*.validate.manifests.attestors.*.entries.*.keys.publicKeys: '*'}
+  answer: sign the manifest with a key that the policy names
 - id: golden-changed-items-keep-their-place
   what: The order of list items after a `patchStrategicMerge`
   why: The order of these lists matters. For example, init containers run in that order, and an `env` entry can refer only to earlier entries

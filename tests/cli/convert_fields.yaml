@@ -417,7 +417,7 @@ tables:
       failureAction: {kept: Enforce}
       image: {kept: a.invalid/*}
       imageReferences: {kept: [a.invalid/*]}
-      issuer: {declined: a, says: issuer is not converted}
+      issuer: {declined: a, also: {subject: a}, says: issuer is not converted}
       key: {declined: *key, says: key is not converted}
       mutateDigest: {kept: false}
       repository: {kept: a.invalid/signatures}

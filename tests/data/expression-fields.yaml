@@ -44,6 +44,7 @@ spec:
         - imageReferences: ["*"]
           failureAction: Enforce
           mutateDigest: false
+          attestors: [{entries: [{keys: {secret: {name: key, namespace: a}}}]}]
           attestations: [{name: scan, type: scan, conditions: [{all: [{key: "{{ scanner }}", operator: Equals, value: a}]}]}]
           validate: {message: "{{ scan.scanner }}", deny: {conditions: *conditions}}
 ---

@@ -111,12 +111,6 @@
   reason: In a cluster, Kyverno skips such a policy too
   directions: [admits-more]
   scope: offline
-  recorded:
-    - id: golden-image-policies-without-registry
-      kind: kyverno-golden
-      data: kyverno-golden/kyverno-cli
-      when: {documents.*.kind: ImageValidatingPolicy}
-      answer: "test exit 0"
 - id: empty-test-rows
   about: An expected result in a test that compares nothing
   peer: In Kyverno's CLI, such a case passes

@@ -169,6 +169,12 @@
   directions: [denies-more, other-message]
   policy: >-
     rule.family == 'classic' && rule.fields.exists(f, f.path.startsWith('validate/manifests/attestors/') && f.key == 'keys')
+  recorded:
+    - id: golden-wrong-manifest-signatures
+      kind: kyverno-golden
+      data: kyverno-golden/kyverno-cli
+      when: {documents.*.spec.rules.*.validate.manifests.attestors.*.entries.*.keys.publicKeys: "*"}
+      answer: sign the manifest with a key that the policy names
 - id: plain-http-registries
   about: A registry without TLS at a private address, or with a name that ends in `.localhost`
   peer: Kyverno falls back to HTTP for private addresses, and for names that end in `.localhost`
