@@ -153,6 +153,15 @@ bool Multiply(Call& call, Value& out) {
   return call.Return(a.AsDouble() * number.AsDouble(), out);
 }
 
+// Gives an amount below 1000 at least three decimals, which its quotient then has too. Such an
+// amount may count CPUs. A larger one may count bytes, which must stay whole.
+Quantity WithThousandths(const Quantity& amount) {
+  constexpr double kLimit = 1000;
+  if (std::fabs(amount.AsApproximateFloat()) >= kLimit) return amount;
+  static const Quantity kThousandth = *Quantity::Parse("1m");
+  return amount.Add(kThousandth).Sub(kThousandth);
+}
+
 bool Divide(Call& call, Value& out) {
   Operands both;
   if (!ReadBoth(call, both)) return false;
@@ -171,7 +180,7 @@ bool Divide(Call& call, Value& out) {
   if (a.kind == OperandKind::kQuantity) {
     Quantity divisor;
     return AsQuantity(call, b.number, divisor) &&
-           call.Return(a.quantity.Divide(divisor).ToString(), out);
+           call.Return(WithThousandths(a.quantity).Divide(divisor).ToString(), out);
   }
   if (a.kind == OperandKind::kDuration) {
     return ReturnSeconds(call, Seconds(a.duration) / b.AsDouble(), out);

@@ -165,8 +165,10 @@ Value Evaluator::EvalMatches(const Node& node) {
 Value Evaluator::EvalOptionalOr(const Node& node) {
   const Value left = Eval(Child(node, 0));
   if (left.is_error()) return left;
-  if (left.tag() != Tag::kOptional) return context_.NoSuchOverload();
-  if (left.has_value()) return node.op == Op::kOptionalOrValue ? left.held() : left;
+  const bool is_compat = node.op == Op::kOrValueCompat;
+  if (is_compat) Charge(1);  // Kyverno's orValue costs as much as a function call.
+  if (left.tag() != Tag::kOptional) return is_compat ? left : context_.NoSuchOverload();
+  if (left.has_value()) return node.op == Op::kOptionalOr ? left : left.held();
   return Eval(Child(node, 1));
 }
 

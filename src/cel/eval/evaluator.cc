@@ -190,6 +190,7 @@ Value Evaluator::EvalNode(const Node& node) {
       return EvalCall(node);
     case Op::kOptionalOr:
     case Op::kOptionalOrValue:
+    case Op::kOrValueCompat:
       return EvalOptionalOr(node);
     case Op::kBlock:
       return EvalBlock(node);

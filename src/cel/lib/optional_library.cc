@@ -83,8 +83,8 @@ Value Last(CallContext&, Args args) noexcept {
   return items.empty() ? Value::OptionalNone() : Value::OptionalOf(&items.back());
 }
 
-// Kyverno's replacement of orValue: any receiver is accepted, the default is evaluated eagerly
-// (docs/spec/cel.md 1.5).
+// Kyverno's replacement of orValue accepts any receiver (docs/spec/cel.md 1.5). The planner makes
+// each call an Op::kOrValueCompat, which evaluates the default only if it is needed.
 Value OrValueCompat(CallContext&, Args args) noexcept {
   if (!IsOptional(args[0])) return args[0];
   return args[0].has_value() ? args[0].held() : args[1];

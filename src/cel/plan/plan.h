@@ -51,8 +51,10 @@ enum class Op : std::uint8_t {
   kMatches,      // child, regexes[a]: constant pattern
   kOptionalOr,   // a.or(b): lazy
   kOptionalOrValue,
-  kBlock,  // blocks: children = slots, last = result; locals a..
-  kFold,   // folds[a]
+  kOrValueCompat,  // Kyverno's orValue, which is also lazy, and returns a receiver that is no
+                   // optional
+  kBlock,          // blocks: children = slots, last = result; locals a..
+  kFold,           // folds[a]
 };
 
 struct Node {

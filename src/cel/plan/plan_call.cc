@@ -282,6 +282,10 @@ NodeId Planner::PlanFunction(ExprId id) {
     node.op = name == "or" ? Op::kOptionalOr : Op::kOptionalOrValue;
     return Emit(node, children);
   }
+  if (name == "__orValueCompat__" && children.size() == 2) {
+    node.op = Op::kOrValueCompat;
+    return Emit(node, children);
+  }
   const bool folds = env_.options.constant_folding;
   const std::size_t pattern_at = 1;
   if ((name == "matches" || name == "find" || name == "findAll") && children.size() >= 2 &&

@@ -23,3 +23,21 @@
       data: cel-spec
       when: {expr: "*lastIndexOf(*"}
       answer: '{"boolValue":true}'
+- id: unneeded-defaults
+  about: A default of `orValue` that ends in an error
+  what: Portcullis evaluates the default of `orValue` only if there is no value. So `c.?securityContext.?runAsUser.orValue(object.spec.securityContext.runAsUser)` works for a Pod in which only the container sets that field
+  peer: Kyverno 1.19 and 1.20 always evaluate the default, and the whole expression ends in its error
+  reason: "Kubernetes does the same. The error would deny a compliant Pod, or admit a violating one under `failurePolicy: Ignore`"
+  advice: A policy now decides on the objects for which it had such an error. If it deletes or changes existing objects, run `portcullis scan --plan` first
+  directions: [admits-more, denies-more, other-object, other-message]
+  policy: >-
+    rule.family == 'cel' && !(rule.type in ['verifyImages', 'exception']) &&
+    rule.fields.exists(f, f.key.matches('[eE]xpression$') && type(f.value) == string &&
+    f.value.matches('orValue\\([\\s\\[(!]*[A-Za-z_]\\w*\\s*[.\\[(]'))
+  request: "matched && m.kyverno.?message.orValue('').contains('no such key')"
+  recorded:
+    - id: unneeded-defaults
+      kind: cel
+      data: cel-kyverno
+      when: {expr: "optional.of(*).orValue(*/0)"}
+      answer: int64Value

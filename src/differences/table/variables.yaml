@@ -259,3 +259,17 @@
     rule.family == 'classic' && rule.type == 'validate' && rule.fields.exists(f, f.key in ['configMap', 'apiCall', 'imageRegistry', 'globalReference']) &&
     (rule.fields.exists(f, f.path.endsWith('foreach/preconditions')) || size(rule.spec.?validate.?foreach.orValue([])) > 1)
   request: said.contains('a lookup in foreach failed')
+- id: divided-quantities
+  about: "`divide` with a quantity below 1000"
+  what: The JMESPath function `divide` in Portcullis divides a quantity below 1000 to thousandths. So a quarter of `'2'` is `500m`, and a third of `'10'` is `3333m`
+  peer: Kyverno 1.19 and 1.20 keep only as many decimals as the operands have, and give `0` and `3`
+  reason: Two CPUs must give the same result as `2000m`
+  advice: If the text is a count and the result must be whole, write ``floor(divide(to_number(count), `3`))``
+  directions: [admits-more, denies-more, other-object]
+  policy: "'divide' in rule.calls"
+  recorded:
+    - id: divided-quantities
+      kind: jmespath
+      data: jmespath-kyverno
+      when: {expression: "divide('*',`*`)"}
+      answer: 'm"'
