@@ -251,7 +251,11 @@ class Examination {
   // Equal for the errors that an exclusion cannot tell apart.
   static std::string KeyOf(const FieldError& error, bool of_container) {
     const std::string_view container = of_container ? error.container : std::string_view();
-    return std::to_string(container.size()).append(":").append(container) + AnyItem(error.path);
+    // The container that stands in for all others (see WithoutContainers) has none of their values.
+    const bool has_value = of_container || error.container.empty();
+    const std::string value = has_value ? ValueText(error.bad_value) : std::string();
+    return std::to_string(container.size()).append(":").append(container) +
+           std::to_string(value.size()).append(":").append(value) + AnyItem(error.path);
   }
 
   // For each error of `examined` that the exclusion covers, takes out the first one like it.
