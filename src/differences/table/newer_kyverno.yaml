@@ -79,6 +79,27 @@
   policy: >-
     rule.type in ['validate', 'verifyImages'] && rule.controllers &&
     rule.fields.exists(f, f.path == 'autogen/podControllers/controllers' && type(f.value) == string && f.value.contains('.'))
+- id: templates-without-images
+  about: A custom workload whose Pod template has a container without an image
+  what: When a policy for Pods checks a custom workload, Portcullis also checks a Pod template in which a container has no image. If an expression ends in an error there, it skips the template, and checks only the Pods
+  peer: Kyverno 1.19 and 1.20 do not take that for a template. They ignore it beside another one, and deny a workload that has no other
+  reason: Operators such as Flink's fill in the image, and the template can still ask for `hostNetwork`
+  advice: Write the fields that your policies require, such as limits, into the template, even if the operator would add them
+  directions: [admits-more, denies-more, other-message]
+  policy: >-
+    rule.type in ['validate', 'verifyImages'] && rule.controllers &&
+    rule.fields.exists(f, f.path == 'autogen/podControllers/controllers' && type(f.value) == string && f.value.contains('.'))
+- id: template-name
+  about: A custom workload whose Pod template has a name
+  what: When a policy for Pods checks a custom workload, the policy and its exceptions in Portcullis see the workload's `name` and `generateName`, whatever the Pod template sets. They still see the template's labels
+  peer: Kyverno 1.19 and 1.20 use the template's name if it has one
+  reason: Otherwise a workload could use the exception of another one by putting that name into its template
+  advice: In an exception, name the workload and not its template
+  directions: [admits-more, denies-more]
+  policy: >-
+    rule.family == 'cel' && rule.reads.exists(r, r.path.matches('^(request/name|(object|oldObject)/metadata/(name|generateName))$')) &&
+    (rule.type == 'exception' ? related : [rule]).exists(p, p.type in ['validate', 'verifyImages'] && p.controllers &&
+    p.fields.exists(f, f.path == 'autogen/podControllers/controllers' && type(f.value) == string && f.value.contains('.')))
 - id: extractor-filters
   about: An image extractor with a `filter`
   what: If an image extractor has a `filter`, Portcullis verifies only the list items whose `key` field equals it

@@ -93,10 +93,14 @@ void AttachTo(PolicyCommon& variant, const std::shared_ptr<const PolicyException
 // Evaluates a policy on the Pod that `context` is a request for.
 using PodEvaluation = std::function<Evaluation(RequestContext& context)>;
 
+// Returns true if the request is for a Pod in which a container has no image. Only the template of
+// a custom workload gives such a Pod, whose operator fills in the image.
+bool LacksImage(const match::AdmissionRequest& request);
+
 // Evaluates a policy for Pods on a workload of a kind that is not built in, such as a JobSet: on
 // every Pod template that the object holds, wherever it is (docs/spec/kyverno-cel-policies.md
 // 9.10). The first template that fails decides, even after one with an ignored error. An object
-// without templates is an error.
+// without templates is an error. An error in a template that lacks an image is a skip.
 Evaluation EvaluatePodTemplates(RequestContext& context, const PodEvaluation& evaluate,
                                 bool ignores_errors = false);
 

@@ -241,15 +241,19 @@ class ValidatingEvaluateRun {
   void Validate(std::string_view control_message) {
     activation_.BindVariables();
     std::string_view error;
-    const ValidationResult result = EvaluateValidations(
-        policy_.validations, context_.first_validation, activation_, context_.arena, !policy_.fail);
+    // An error that will be ignored or skipped must not hide a violation.
+    const bool ignores_errors = !policy_.fail || (policy_.group == autogen::Group::kExtract &&
+                                                  LacksImage(context_.request));
+    const ValidationResult result =
+        EvaluateValidations(policy_.validations, context_.first_validation, activation_,
+                            context_.arena, ignores_errors);
     if (result.index == policy_.validations.size()) {
       if (!Annotate(policy_, activation_, "'", out_, error)) return ContextError(error);
       return out_.Set(Outcome::kPass, "", "success");
     }
     if (result.value.is_error()) {
       RuntimeError(cel::ErrorMessage(result.value));
-    } else if (Annotate(policy_, activation_, "'", out_, error) || !policy_.fail) {
+    } else if (Annotate(policy_, activation_, "'", out_, error) || ignores_errors) {
       // Under Ignore, an annotation's error would admit the violation.
       out_.message_error = result.message_error;
       out_.Set(Outcome::kFail, "", control_message.empty() ? result.message : control_message);

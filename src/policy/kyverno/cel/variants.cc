@@ -144,19 +144,17 @@ using doc::Value;
 
 constexpr std::size_t kVariantsMaxDepth = 64;
 
-// Every container has a name and names an image.
+// Every container of a template has a name. It needs no image, because an operator may fill that
+// in.
 bool IsTemplate(const Value& value) {
   const Value* metadata = value.Find("metadata");
   if (metadata != nullptr && !metadata->is_null() && !metadata->is_map()) return false;
   const Value* spec = value.Find("spec");
   const Value* containers = spec != nullptr && spec->is_map() ? spec->Find("containers") : nullptr;
   if (containers == nullptr || !containers->is_list() || containers->size() == 0) return false;
-  return std::all_of(containers->as_list().begin(), containers->as_list().end(),
-                     [](const Value& container) {
-                       if (!container.is_map() || container.StringAt("name").empty()) return false;
-                       const Value* image = container.Find("image");
-                       return image != nullptr && image->is_string();
-                     });
+  return std::ranges::all_of(containers->as_list(), [](const Value& container) {
+    return container.is_map() && !container.StringAt("name").empty();
+  });
 }
 
 // Templates in the order of their keys; nothing is looked for inside one.
@@ -194,8 +192,13 @@ Value PodAt(const Value& object, const doc::Path& path, const match::AdmissionRe
   const Value* found = object.is_map() ? doc::Lookup(object, path) : nullptr;
   if (found == nullptr || !found->is_map() || !IsTemplate(*found)) return {};
   doc::MapBuilder metadata(doc::MapAt(*found, "metadata"));
-  if (metadata.Find("name") == nullptr && !request.name.empty())
-    metadata.Set("name", Value::String(request.name));
+  // A template must not choose its name, or it could use the exception of another workload.
+  const Value workload = doc::MapAt(object, "metadata");
+  for (const std::string_view key : {"name", "generateName"}) {
+    metadata.Remove(key);
+    if (const Value* name = doc::Member(workload, key)) metadata.Set(key, *name);
+  }
+  if (!request.name.empty()) metadata.Set("name", Value::String(request.name));
   // Only the template of a cluster-scoped workload chooses the namespace of its Pods.
   if (!request.ns.empty()) metadata.Set("namespace", Value::String(request.ns));
   doc::MapBuilder pod;
@@ -223,6 +226,14 @@ match::AdmissionRequest PodRequest(const match::AdmissionRequest& request, const
 
 }  // namespace
 
+bool LacksImage(const match::AdmissionRequest& request) {
+  const Value spec =
+      doc::MapAt(request.object.is_null() ? request.old_object : request.object, "spec");
+  const auto has_none = [](const Value& container) { return container.StringAt("image").empty(); };
+  return std::ranges::any_of(doc::Items(spec, "containers"), has_none) ||
+         std::ranges::any_of(doc::Items(spec, "initContainers"), has_none);
+}
+
 Evaluation EvaluatePodTemplates(RequestContext& context, const PodEvaluation& evaluate,
                                 bool ignores_errors) {
   const match::AdmissionRequest& request = context.request;
@@ -246,10 +257,23 @@ Evaluation EvaluatePodTemplates(RequestContext& context, const PodEvaluation& ev
     match::AdmissionRequest pod_request = PodRequest(request, pod, old_pod);
     RequestContext inner(pod_request, context);
     Evaluation result = evaluate(inner);
+    const bool is_partial = LacksImage(pod_request);
+    // The error may be about a field that the operator fills in, and the Pods are checked later.
+    if (is_partial && result.outcome == Outcome::kError && !result.is_oversized &&
+        !result.is_outage && !context.IsOverBudget()) {
+      result.Set(Outcome::kSkip, "",
+                 {"the pod template at ", doc::RenderPath(path),
+                  " has no image, so only its Pods are checked: ", result.message});
+      result.has_unchecked_image = false;
+    }
     if (result.outcome == Outcome::kFail || result.outcome == Outcome::kError) {
       base::Arena& arena = context.arena;
       const std::string place = doc::RenderPath(path);
-      result.message = arena.Join({result.message, " (pod template at ", place, ")"});
+      const std::string_view advice =
+          is_partial && result.outcome == Outcome::kFail
+              ? "; it is checked even without an image, so make it comply as it is written"
+              : "";
+      result.message = arena.Join({result.message, " (pod template at ", place, advice, ")"});
       if (!result.resource_path.empty()) {
         result.resource_path = arena.Join({place, ".", result.resource_path});
       }

@@ -162,8 +162,8 @@ std::vector<ImageCategory> ContainerImages(const match::AdmissionRequest& reques
     for (std::size_t i = 0; i < containers.size(); ++i) {
       const std::string_view image = containers[i].StringAt("image");
       if (image.empty()) {
-        error = std::string(name) + "[" + std::to_string(i) + "] has no image";
-        return out;
+        if (error.empty()) error = std::string(name) + "[" + std::to_string(i) + "] has no image";
+        continue;
       }
       constexpr std::uint64_t kWorkOfPath = 64;
       base::CountWork(kWorkOfPath);

@@ -44,7 +44,7 @@ struct ImageCategory {
 };
 
 // The images of the Pod, or of the Pod template, that the object of a request is or holds. Other
-// kinds give no categories. A container without an image is an `error`.
+// kinds give no categories. A container without an image is left out, and sets `error`.
 std::vector<ImageCategory> ContainerImages(const match::AdmissionRequest& request,
                                            std::string& error);
 
