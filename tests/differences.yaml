@@ -197,6 +197,14 @@
   data: cel-spec
   when: {expr: '*lastIndexOf(*'}
   answer: '{"boolValue":true}'
+- id: unneeded-defaults
+  what: A default of `orValue` that ends in an error
+  why: 'Kubernetes does the same. The error would deny a compliant Pod, or admit a violating one under `failurePolicy: Ignore`'
+  permissive: true
+  kind: cel
+  data: cel-kyverno
+  when: {expr: optional.of(*).orValue(*/0)}
+  answer: int64Value
 - id: golden-misspelt-kinds
   what: Clear mistakes in a policy
   why: The rule would never apply
@@ -719,3 +727,11 @@
   data: kyverno-golden
   when: {policies.**.message: '*{{*'}
   answer: '{{'
+- id: divided-quantities
+  what: '`divide` with a quantity below 1000'
+  why: Two CPUs must give the same result as `2000m`
+  permissive: true
+  kind: jmespath
+  data: jmespath-kyverno
+  when: {expression: 'divide(''*'',`*`)'}
+  answer: m"

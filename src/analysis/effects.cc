@@ -137,6 +137,14 @@ std::vector<std::string> ContestedPaths(const Rule& rule, const Rule& other,
   return out;
 }
 
+std::vector<std::string> WrittenPaths(const std::vector<Rule>& rules) {
+  std::vector<std::string> out;
+  for (const Rule& rule : rules) {
+    for (const Write& write : rule.writes) AddOnce(out, write.path);
+  }
+  return out;
+}
+
 std::vector<std::string> DependentPaths(const Rule& reader, std::string_view reader_frame,
                                         const Rule& writer, std::string_view writer_frame) {
   std::vector<std::string> out;

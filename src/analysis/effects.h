@@ -37,6 +37,9 @@ struct Settled {
 Settled Settle(const doc::Value& object, int runs,
                const std::function<doc::Value(const doc::Value& object, int run)>& mutate);
 
+// Returns the paths that the mutations of the rules set or remove.
+std::vector<std::string> WrittenPaths(const std::vector<Rule>& rules);
+
 // Returns the paths that the two rules may set to different values. If `rule` is for Pods and
 // `other` for their controller, `frame` is the path of the Pod template, such as "spec/template".
 // Otherwise it is empty.

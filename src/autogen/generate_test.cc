@@ -402,7 +402,7 @@ spec:
             "[\"it's\"]}}"),
       Parse("{metadata: {name: c}, spec: {policyRefs: [{kind: MutatingPolicy, name: p}]}}"),
   };
-  const NativeForm form = ToNative(policy, exceptions, arena_).front();
+  const NativeForm form = ToNative(policy, exceptions, {}, arena_).front();
   ASSERT_EQ(form.objects.size(), 2U);
   EXPECT_TRUE(form.warnings.empty());
   EXPECT_EQ(form.objects[0].Find("metadata")->StringAt("name"), "vpol-p");
@@ -423,7 +423,7 @@ spec:
 
 TEST_F(GenerateTest, NoNativeForm) {
   const auto reasons = [&](const doc::Value& policy) {
-    const NativeForm form = ToNative(policy, {}, arena_).front();
+    const NativeForm form = ToNative(policy, {}, {}, arena_).front();
     EXPECT_TRUE(form.objects.empty() || form.refusals.empty());
     return form.refusals.empty() ? std::string() : form.refusals[0];
   };
@@ -449,7 +449,7 @@ spec:
   policyRefs: [{kind: ValidatingPolicy, name: p}]
   matchConditions: [{name: x, expression: "object.spec.hostPID"}]
 )yaml")};
-  const std::vector<NativeForm> forms = ToNative(policy, exceptions, arena_);
+  const std::vector<NativeForm> forms = ToNative(policy, exceptions, {}, arena_);
   ASSERT_EQ(forms.size(), 3U);
   EXPECT_EQ(forms[0].controllers, "");
   EXPECT_EQ(forms[2].controllers, "CronJob");
@@ -469,7 +469,7 @@ TEST_F(GenerateTest, NativeMutating) {
       ToNative(Policy("MutatingPolicy",
                       "  autogen: {podControllers: {controllers: []}}\n  mutations:\n"
                       "  - {patchType: JSONPatch, jsonPatch: {expression: '[]'}}\n"),
-               {}, arena_)
+               {}, {}, arena_)
           .front();
   ASSERT_EQ(form.objects.size(), 2U);
   EXPECT_EQ(form.warnings.size(), 1U);  // Kyverno would not make it

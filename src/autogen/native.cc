@@ -9,12 +9,14 @@
 #include <set>
 
 #include "autogen/controllers.h"
+#include "autogen/excluded_names.h"
 #include "autogen/failing_patches.h"
 #include "autogen/mover.h"
 #include "autogen/native_fields.h"
 #include "autogen/pod_metadata.h"
 #include "autogen/skips.h"
 #include "base/join.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "schema/kubernetes_version.h"
@@ -51,6 +53,16 @@ bool NamesListPosition(std::string_view expression) {
     if (slash == std::string_view::npos || text.size() < slash + 3) return false;
     const std::string_view last = text.substr(slash + 1, text.size() - slash - 2);
     return last == "-" || last.find_first_not_of("0123456789") == std::string_view::npos;
+  });
+}
+
+bool MatchesJobUpdates(const doc::Value& constraints) {
+  match::AdmissionRequest update;
+  update.resource = {"batch", "v1", "jobs"};
+  update.ns = "default";
+  update.operation = match::Operation::kUpdate;
+  return std::ranges::any_of(doc::Items(constraints, "resourceRules"), [&](const doc::Value& rule) {
+    return match::Rule::FromValue(rule).MatchesResource(update, update.resource);
   });
 }
 
@@ -96,6 +108,26 @@ class Translation {
     }
     MoveExceptions(variant.group);
     if (variant.group != Group::kExtract) skips_ = SkipConditions(RuleOf(variant));
+  }
+
+  // Adds match conditions for the Pods and Job templates that the webhook does not mutate, but an
+  // API server would. `written` is as for ToNative.
+  void SkipAsWebhookDoes(std::span<const std::string> written) {
+    if (!mutating_) return;
+    const doc::Value constraints = doc::MapAt(doc::MapAt(policy_, "spec"), "matchConstraints");
+    if (std::string condition = ExcludedPodsCondition(constraints); !condition.empty())
+      skips_.push_back({"not-an-excluded-pod", std::move(condition)});
+    if (!MatchesJobUpdates(constraints) || std::ranges::none_of(written, IsInJobTemplate)) return;
+    // A native policy makes all of its changes or none, so it cannot leave out only the template.
+    if (!std::ranges::all_of(written, IsInJobTemplate)) {
+      (fidelity_ == Fidelity::kExact ? form_.refusals : form_.warnings)
+          .emplace_back(
+              "it changes a Job's template and other fields, so a native policy would block label "
+              "edits of older Jobs; change the template in a policy of its own");
+    }
+    // Whoever resumes a Job must not escape a policy that suspends it.
+    if (std::ranges::count(written, "object/spec/suspend") == 0)
+      skips_.push_back({"not-an-immutable-job-template", JobTemplateCondition(written)});
   }
 
   NativeForm Run() {
@@ -474,8 +506,11 @@ class Translation {
 }  // namespace
 
 std::vector<NativeForm> ToNative(const doc::Value& policy, std::span<const doc::Value> exceptions,
-                                 base::Arena& arena, Fidelity fidelity) {
-  std::vector<NativeForm> out{Translation(policy, exceptions, fidelity, arena).Run()};
+                                 std::span<const std::string> written, base::Arena& arena,
+                                 Fidelity fidelity) {
+  Translation own(policy, exceptions, fidelity, arena);
+  own.SkipAsWebhookDoes(written);
+  std::vector<NativeForm> out{own.Run()};
   if (!out.front().refusals.empty()) return out;
   const Generated generated = Generate(policy, arena);
   for (const Variant& variant : generated.variants) {

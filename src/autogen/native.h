@@ -38,11 +38,13 @@ struct NativeForm {
 };
 
 // `policy` is the whole object, `exceptions` are valid and trusted
-// (world::PolicySources::Attached), and may be for any policy. Gives the form of the policy itself,
-// and then one for each rule that it implies for Pod controllers (generate.h), also for those that
-// cannot be made.
+// (world::PolicySources::Attached), and may be for any policy. `written` has the fields that the
+// policy's mutations write (analysis::WrittenPaths). Gives the form of the policy itself, and then
+// one for each rule that it implies for Pod controllers (generate.h), also for those that cannot be
+// made.
 std::vector<NativeForm> ToNative(const doc::Value& policy, std::span<const doc::Value> exceptions,
-                                 base::Arena& arena, Fidelity fidelity = Fidelity::kVerdicts);
+                                 std::span<const std::string> written, base::Arena& arena,
+                                 Fidelity fidelity = Fidelity::kVerdicts);
 
 // PolicyExceptions in a native policy: a match condition for each leaves out what is exempt, and
 // lists take the place of `exceptions.allowedImages` and `exceptions.allowedValues`.

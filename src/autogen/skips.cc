@@ -9,6 +9,7 @@
 
 #include "autogen/controllers.h"
 #include "doc/accessors.h"
+#include "doc/edit.h"
 #include "doc/path.h"
 #include "go/text.h"
 
@@ -19,6 +20,17 @@ using Effect = GeneratedRule::Effect;
 
 constexpr std::array<std::string_view, 2> kDeploymentControllers = {
     "system:serviceaccount:kube-system:deployment-controller", "system:kube-controller-manager"};
+
+constexpr std::string_view kJobTemplatePath = "object/spec/template";
+// The fields of a Job's template that every supported Kubernetes lets change while the Job is
+// suspended and has no start time.
+constexpr std::array<std::string_view, 6> kMutableInSuspendedJobs = {
+    "/metadata/labels",  "/metadata/annotations",       "/spec/nodeSelector",
+    "/spec/tolerations", "/spec/affinity/nodeAffinity", "/spec/schedulingGates"};
+
+bool IsAtOrBelow(std::string_view path, std::string_view parent) {
+  return path.starts_with(parent) && (path.size() == parent.size() || path[parent.size()] == '/');
+}
 
 bool IsUnchanged(const match::AdmissionRequest& request,
                  std::initializer_list<std::string_view> keys) {
@@ -249,6 +261,52 @@ bool ProtectsPodSpec(const match::AdmissionRequest& request) {
 
 bool ProtectsReplicaSetTemplate(const match::AdmissionRequest& request) {
   return IsKind(request, "apps", "ReplicaSet") && IsFromDeploymentController(request);
+}
+
+bool ProtectsJobTemplate(const match::AdmissionRequest& request) {
+  return IsKind(request, "batch", "Job") && KeepsTemplate(request, Group::kDefaults);
+}
+
+doc::Value PermittedJobTemplate(const doc::Value& old_job, const doc::Value& mutated,
+                                base::Arena& arena) {
+  doc::Value out = doc::FieldAt(old_job, {"spec", "template"});
+  if (!doc::BoolAt(old_job, {"spec", "suspend"}) ||
+      !doc::FieldAt(old_job, {"status", "startTime"}).is_null())
+    return out;
+  for (const std::string_view field : kMutableInSuspendedJobs) {
+    const doc::Path path = doc::PointerToPath(mutated, *doc::ParsePointer(field));
+    const doc::Value* value = doc::Lookup(mutated, path);
+    out = (value == nullptr ? doc::RemoveAt(arena, out, path)
+                            : doc::SetAt(arena, out, path, *value, {.create_parents = true}))
+              .value_or(out);
+  }
+  return out;
+}
+
+bool IsInJobTemplate(std::string_view path) { return IsAtOrBelow(path, kJobTemplatePath); }
+
+std::string JobTemplateCondition(std::span<const std::string> written) {
+  std::string is_protected =
+      "request.operation == 'UPDATE' && request.kind.group == 'batch' && request.kind.kind == "
+      "'Job' && dyn(object).spec.template == dyn(oldObject).spec.template";
+  const auto is_always_immutable = [](std::string_view path) {
+    return IsInJobTemplate(path) &&
+           std::ranges::none_of(kMutableInSuspendedJobs, [&](std::string_view field) {
+             return IsAtOrBelow(path.substr(kJobTemplatePath.size()), field);
+           });
+  };
+  if (std::ranges::none_of(written, is_always_immutable)) {
+    is_protected +=
+        " && (!dyn(oldObject).spec.?suspend.orValue(false) || "
+        "dyn(oldObject).?status.?startTime.hasValue())";
+  }
+  if (!std::ranges::all_of(written, IsInJobTemplate)) {
+    is_protected +=
+        " && ['labels', 'annotations'].all(k, dyn(object.metadata)[?k] == "
+        "dyn(oldObject.metadata)[?k]) && " +
+        EqualExceptText("spec", "['suspend']");
+  }
+  return "!(" + is_protected + ")";
 }
 
 }  // namespace portcullis::autogen

@@ -6,6 +6,7 @@
 // still decides on every Pod. The functions are pure, and only SkipConditions allocates.
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -72,6 +73,26 @@ bool ProtectsPodSpec(const match::AdmissionRequest& request);
 // Returns true if the Deployment controller writes a ReplicaSet. If a mutation changed the
 // template, the controller would not recognise its ReplicaSet, and would create others without end.
 bool ProtectsReplicaSetTemplate(const match::AdmissionRequest& request);
+
+// Returns true if the request updates a Job and leaves its template alone. Kubernetes would then
+// refuse the update if a mutation changed more of the template than PermittedJobTemplate keeps.
+bool ProtectsJobTemplate(const match::AdmissionRequest& request);
+
+// Returns the template of `old_job`, with those changes of the template `mutated` that Kubernetes
+// permits. It permits none, unless the Job is suspended and has no start time. The labels, the
+// annotations and the scheduling directives may then change.
+doc::Value PermittedJobTemplate(const doc::Value& old_job, const doc::Value& mutated,
+                                base::Arena& arena);
+
+// Returns true for the path of a field in the template of a Job, such as
+// "object/spec/template/spec/hostname".
+bool IsInJobTemplate(std::string_view path);
+
+// Returns a match condition with which a native policy skips the updates of Jobs that it would make
+// fail. `written` has the paths of the fields that the policy writes. If some are outside the
+// template, the condition skips only an update that leaves the labels, the annotations and all of
+// the spec but `suspend` alone, as when a Job is suspended, resumed or loses a finalizer.
+std::string JobTemplateCondition(std::span<const std::string> written);
 
 }  // namespace portcullis::autogen
 

@@ -119,7 +119,7 @@ class KnownDifferences {
     // If it skips the request, it cannot end in the original's error either.
     const bool is_protected =
         (autogen::ProtectsPodSpec(request) && !autogen::ReleasesPod(request)) ||
-        autogen::ProtectsReplicaSetTemplate(request);
+        autogen::ProtectsReplicaSetTemplate(request) || autogen::ProtectsJobTemplate(request);
     if (is_native_ && mutates_ && is_protected && !is_denied &&
         (after.effects.empty()
              ? std::ranges::all_of(before.objections, &search::Objection::is_error)

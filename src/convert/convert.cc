@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "analysis/analysis.h"
+#include "analysis/effects.h"
 #include "autogen/native.h"
 #include "autogen/skips.h"
 #include "base/join.h"
@@ -426,7 +427,14 @@ class PolicyConverter {
   // Returns false if it declines the policy.
   bool MakeNative(Draft& draft, const std::vector<Value>& exemptions, std::vector<Value>& objects) {
     const Value metadata = MapAt(objects[0], "metadata");
-    const autogen::NativeForm form = autogen::ToNative(objects[0], exemptions, arena_).front();
+    // The classic rules say more exactly what they write than the paths that the new policy
+    // computes. The rules for Pod controllers have match conditions of their own.
+    std::vector<analysis::Rule> sources;
+    for (const Rule& rule : draft.rules) {
+      if (rule.suffix.empty()) sources.push_back(analysis::ClassicRule(policy_.root, rule.body));
+    }
+    const autogen::NativeForm form =
+        autogen::ToNative(objects[0], exemptions, analysis::WrittenPaths(sources), arena_).front();
     if (!form.refusals.empty() || draft.looks_up) {
       return Decline(
           {base::ErrorCode::kUnsupported,

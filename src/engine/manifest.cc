@@ -11,6 +11,7 @@
 #include "apiserver/stored.h"
 #include "apiserver/warnings/warnings.h"
 #include "base/strings.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/literals.h"
 #include "doc/value.h"
@@ -135,6 +136,33 @@ std::string GuessPlural(std::string_view kind) {
   }
   return out + "s";
 }
+
+namespace {
+
+// Returns the request's object. If that is the manifest of a Job that is updated, it gets the
+// selector and the labels that the API server has generated for the old Job. `kubectl apply` keeps
+// them too, so a policy must not take their absence for a change of the template.
+Value WithGeneratedJobFields(const match::AdmissionRequest& request, base::Arena& arena) {
+  Value job = request.object;
+  if (request.kind.kind != "Job" || request.kind.group != "batch" || !request.old_object.is_map() ||
+      doc::BoolAt(job, {"spec", "manualSelector"}) ||
+      !doc::FieldAt(job, {"spec", "selector"}).is_null())
+    return job;
+  const auto keep = [&](const doc::Path& path) {
+    const Value* old = doc::Lookup(request.old_object, path);
+    if (old != nullptr && doc::Lookup(job, path) == nullptr)
+      job = doc::SetAt(arena, job, path, *old, {.create_parents = true}).value_or(job);
+  };
+  keep({"spec", "selector"});
+  for (const char* label : {"job-name", "controller-uid", "batch.kubernetes.io/job-name",
+                            "batch.kubernetes.io/controller-uid"}) {
+    keep({"metadata", "labels", label});
+    keep({"spec", "template", "metadata", "labels", label});
+  }
+  return job;
+}
+
+}  // namespace
 
 base::Result<match::AdmissionRequest> BuildRequest(const Value& object, const Value& old_object,
                                                    const RequestFacts& facts,
@@ -285,6 +313,7 @@ base::Result<match::AdmissionRequest> RequestOf(const Snapshot& snapshot, const 
         apiserver::CompleteForMutation(request, types, {providers.params, snapshot.complete}, arena,
                                        options.warnings, Now(providers.clock, arena))
             .object;
+    request.object = WithGeneratedJobFields(request, arena);
   }
   if (!options.defaulting) {
     request.object = WithEmptyMaps(request.object, arena);

@@ -1,4 +1,4 @@
-"""No mutation restarts a Pod, makes a Deployment loop, or shows a Secret in the results."""
+"""No mutation restarts a Pod, makes a Deployment loop, blocks the update of a Job, or shows a Secret in the results."""
 
 import base64
 import json
@@ -73,6 +73,97 @@ class ReplicaSets(Admission):
                         self.assertEqual(self.patched_paths([policy], item, old, user=user), ["/metadata/labels"])
                 self.assertIn("/spec/template/spec/hostname", self.patched_paths([policy], item))
                 self.assertIn("replicasets-keep-templates", self.differences(policy))
+
+
+def job(template=None, status=None, metadata=None, **spec):
+    spec["template"] = {"spec": pod(restartPolicy="Never", **template or {})["spec"]}
+    item = in_shop(obj("batch/v1", "Job", "import", spec=spec), **{"labels": {"role": "a"}} | (metadata or {}))
+    return item | ({"status": status} if status else {})
+
+
+class Jobs(Admission):
+    POOL = {"nodeSelector": {"pool": "batch"}}
+    SELECTOR = "/spec/template/spec/nodeSelector"
+    SELECTS = f"JSONPatch{{op: 'add', path: '{SELECTOR}', value: {{'pool': 'batch'}}}}"
+    LABELS = "JSONPatch{op: 'add', path: '/metadata/labels/seen', value: 'yes'}"
+    RULES = matching("jobs", group="batch")
+    POLICIES = (
+        merging("p", {"metadata": SEEN, "spec": {"template": {"spec": POOL}}}, "Job"),
+        mutating("p", f"[{LABELS}, {SELECTS}]", matchConstraints=RULES),
+    )
+    STARTED = {"startTime": "2026-01-01T00:00:00Z"}
+    RELABELLED = {"labels": {"role": "b"}}
+    # Each pair is a new and an old Job.
+    STOPPING = (
+        (job(suspend=True), job()),
+        (job(status=STARTED, suspend=False), job(status=STARTED, suspend=True)),
+        (job(), job(metadata={"finalizers": ["a/b"]})),
+    )
+    PROTECTED = (*STOPPING, (job(metadata=RELABELLED), job()), (job(parallelism=2), job()))
+    MUTABLE = (
+        (job(), None),
+        (job(metadata=RELABELLED, suspend=True), job(suspend=True)),
+        (job(suspend=False), job(suspend=True)),
+        (job(), job(POOL)),  # The original manifest is applied again.
+    )
+
+    def native_form(self, policy):
+        self.write("source.yaml", policy)
+        return self.cli("autogen source.yaml --target native", 0)
+
+    def test_an_update_that_leaves_the_template_alone_keeps_it(self):
+        for policy in self.POLICIES:
+            for new, old in self.PROTECTED:
+                with self.subTest(kind=policy["kind"], new=new):
+                    self.assertEqual(self.patched_paths([policy], new, old), ["/metadata/labels/seen"])
+            self.assertIn("jobs-keep-templates", self.differences(policy))
+        self.assertNotIn("jobs-keep-templates", self.differences(merging("p", {"metadata": SEEN}, "Job")))
+
+    def test_other_requests_are_mutated(self):
+        for policy in self.POLICIES:
+            for new, old in self.MUTABLE:
+                self.assertIn(self.SELECTOR, self.patched_paths([policy], new, old), (new, old))
+
+    def test_a_suspended_job_gets_only_the_changes_that_kubernetes_allows(self):
+        new, old = job(suspend=False), job(suspend=True)
+        both = merging("p", {"spec": {"template": {"spec": self.POOL | {"hostname": "a"}}}}, "Job")
+        self.assertEqual(self.patched_paths([both], new, old), [self.SELECTOR])
+        for form in self.forms_of(merging("p", {"spec": {"template": {"spec": {"hostname": "a"}}}}, "Job")):
+            self.assertEqual(self.patched_paths([form], new, old), [])
+        ungating = "[JSONPatch{op: 'remove', path: '/spec/template/spec/schedulingGates'}]"
+        gated = job({"schedulingGates": [{"name": "example.com/approval"}]}, suspend=True)
+        self.assertEqual(
+            self.patched_paths([mutating("p", ungating, matchConstraints=self.RULES)], in_shop(gated, **SEEN), gated),
+            ["/spec/template/spec/schedulingGates"],
+        )
+
+    def test_the_same_holds_for_manifests(self):
+        for policy in self.POLICIES:
+            for new, old in self.PROTECTED:
+                self.write("old.yaml", old)
+                (patched,) = self.results([policy], new, "--operation UPDATE --old old.yaml")["patched"]
+                self.assertNotIn("nodeSelector", patched["object"]["spec"]["template"]["spec"])
+            (patched,) = self.results([policy], job(), "--operation UPDATE")["patched"]
+            self.assertIn("nodeSelector", patched["object"]["spec"]["template"]["spec"])
+
+    def test_converted_and_native_policies_follow(self):
+        forms = self.forms_of(merging("p", {"spec": {"template": {"spec": self.POOL}}}, "Job"))
+        forms.append(self.native_form(mutating("p", f"[{self.SELECTS}]", matchConstraints=self.RULES)))
+        for form in forms:
+            for new, old in self.PROTECTED:
+                self.assertEqual(self.patched_paths([form], new, old), [], (form, new))
+            for new, old in self.MUTABLE:
+                self.assertEqual(self.patched_paths([form], new, old), [self.SELECTOR], (form, new))
+
+    def test_a_native_policy_that_changes_more_lets_a_job_stop(self):
+        self.write("both.yaml", *self.POLICIES[:1])
+        self.cli("convert both.yaml --to native -v", 0, "The native policy does not mutate")
+        self.write("both.yaml", *self.POLICIES[1:])
+        self.cli("autogen both.yaml --target native", 0, "change the template in a policy of its own")
+        for form in self.converted(self.POLICIES[0], "--to native"), self.native_form(self.POLICIES[1]):
+            for new, old in self.STOPPING:
+                self.assertEqual(self.patched_paths([form], new, old), [])
+            self.assertIn("/metadata/labels/seen", self.patched_paths([form], job(metadata=self.RELABELLED), job()))
 
 
 class Secrets(Admission):

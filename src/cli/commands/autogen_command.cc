@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "analysis/effects.h"
 #include "autogen/classic.h"
 #include "autogen/generate.h"
 #include "autogen/native.h"
@@ -339,7 +340,8 @@ class AutogenRun {
   }
 
   void TakeNative(const input::Document& policy, const std::vector<Value>& exceptions) {
-    for (autogen::NativeForm& form : autogen::ToNative(policy.root, exceptions, arena_)) {
+    const std::vector<std::string> written = analysis::WrittenPaths(analysis::RulesOf(policy.root));
+    for (autogen::NativeForm& form : autogen::ToNative(policy.root, exceptions, written, arena_)) {
       // What the API server would not accept is no native form.
       if (!form.objects.empty()) form.refusals = ErrorsOf(form.objects.front());
       const std::string title =

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "analysis/effects.h"
 #include "autogen/classic.h"
 #include "autogen/generate.h"
 #include "autogen/native.h"
@@ -56,8 +57,9 @@ class OwnedObjects : policy::kyverno::DocumentLiterals {
   NativeForm Translate(const Value& source, std::span<const Value> exceptions,
                        const Value& cel = Value::EmptyMap()) const {
     NativeForm out;
+    const std::vector<std::string> written = analysis::WrittenPaths(analysis::RulesOf(source));
     const autogen::NativeForm form =
-        autogen::ToNative(source, exceptions, arena(), autogen::Fidelity::kExact).front();
+        autogen::ToNative(source, exceptions, written, arena(), autogen::Fidelity::kExact).front();
     if (!form.refusals.empty()) {
       out.problem = form.refusals.front();
       return out;

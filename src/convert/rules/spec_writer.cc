@@ -299,10 +299,13 @@ bool WritesOnlySpec(const Value& policy) {
 }  // namespace
 
 void SpecWriter::SkipPodReleases() {
-  if (!selection_.Has("UPDATE") ||
-      std::ranges::count(selection_.resources, "Pod", &Resource::kind) == 0)
-    return;
-  job_.Differs(difference::kPodReleases);
+  if (!selection_.Has("UPDATE")) return;
+  // autogen::ToNative adds the condition for Jobs, which differs from the webhook in the same way.
+  const auto is_job = [](const Resource& one) { return one.kind == "Job" && !one.is_controller; };
+  const bool has_pods = std::ranges::count(selection_.resources, "Pod", &Resource::kind) != 0;
+  if (has_pods || std::ranges::any_of(selection_.resources, is_job))
+    job_.Differs(difference::kPodReleases);
+  if (!has_pods) return;
   const auto is_kept = [](std::string_view field) {
     const auto in = [&](const char* object) {
       return OrValue(Select(Select(Name(object), "metadata"), field, true), List({}));

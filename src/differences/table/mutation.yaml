@@ -340,3 +340,49 @@
   request: >-
     m.request.object.kind == 'ReplicaSet' && m.request.?userInfo.?username.orValue('') in
     ['system:serviceaccount:kube-system:deployment-controller', 'system:kube-controller-manager']
+- id: jobs-keep-templates
+  about: An update that leaves a Job's template alone
+  peer: Kyverno 1.19 and 1.20 mutate the template, so Kubernetes rejects the update
+  what: If an update leaves a Job's Pod template alone, such as a new label, Portcullis [does not mutate that template](autogen.md#jobs-that-are-older-than-a-policy). A suspended Job that has not started still gets the changes that Kubernetes allows, such as a node selector
+  reason: You must be able to label, suspend and resume a Job that is older than the policy
+  directions: [admits-more, other-object, other-message]
+  policy: >-
+    rule.type == 'mutate' && rule.family != 'native' && rule.kinds.exists(k, k.matches('(^|/)(Job|jobs|\\*)$')) &&
+    (size(rule.operations) == 0 || 'UPDATE' in rule.operations || '*' in rule.operations) &&
+    rule.writes.exists(w, w.path.startsWith('object/spec/template') || w.path in ['object/spec/*', 'object/*'])
+  request: >-
+    m.request.operation == 'UPDATE' && m.request.object.kind == 'Job' && has(m.request.oldObject) &&
+    m.request.object.?spec.?template == m.request.oldObject.?spec.?template
+- id: namespaces-of-targets
+  about: "`namespaceObject` for the targets of a MutatingPolicy"
+  what: When a MutatingPolicy changes an existing object, `namespaceObject` in Portcullis is the Namespace of that target. If that Namespace cannot be read, an expression that needs it fails, and the target stays unchanged
+  peer: In Kyverno 1.19.2 and 1.20.0 it is null. Kyverno has corrected that for 1.19.3 and 1.20.1
+  reason: A condition that spares the objects of a frozen Namespace must see that Namespace
+  advice: Run `portcullis scan --plan` to see which targets will change
+  directions: [other-object]
+  level: attention
+  policy: >-
+    rule.family == 'cel' && rule.reads.exists(r, r.path.startsWith('namespaceObject') && (rule.type == 'exception' ?
+    related.exists(p, p.family == 'cel' && p.spec.?targetMatchConstraints.hasValue()) :
+    rule.spec.?targetMatchConstraints.hasValue() && r.at.matches('^(targetMatchConditions|mutations|variables|auditAnnotations)(/|$)')))
+- id: request-object-of-mutations
+  about: "`request.object` in a MutatingPolicy"
+  what: In a MutatingPolicy, `request.object` in Portcullis has the changes of the policies that have run before it. It does not have the policy's own changes
+  peer: Kyverno 1.19 and 1.20 show the object as it was before the first MutatingPolicy
+  reason: A policy that hardens each container must also see the one that an earlier policy has injected
+  advice: If a policy needs a value that an earlier one replaces, merge the two policies
+  directions: [other-object]
+  policy: >-
+    rule.family == 'cel' && rule.type == 'mutate' &&
+    rule.fields.exists(f, f.key == 'expression' && type(f.value) == string && f.value.matches('\\brequest\\s*(\\.\\??\\s*|\\[\\??.)object\\b'))
+  request: matched && m.direction == 'other-object'
+- id: excluded-names
+  about: "`resourceNames` in the `excludeResourceRules` of a MutatingPolicy"
+  what: If a MutatingPolicy excludes the name `api`, Portcullis skips the object `api`, and a new Pod whose `generateName` is `api-` or `api-<pod-template-hash>-`. It mutates the Pods of `api-admin`, of a CronJob `api` and of an indexed Job `api`
+  peer: Kyverno 1.19 and 1.20 skip each new object whose `generateName` starts with `api`
+  reason: Whoever excludes one workload does not mean all others whose names start alike
+  advice: "To exclude a prefix, use a match condition such as `!object.metadata.?generateName.orValue('').startsWith('api-')`"
+  directions: [other-object]
+  level: attention
+  policy: rule.family == 'cel' && rule.type == 'mutate' && rule.fields.exists(f, f.path == 'matchConstraints/excludeResourceRules/resourceNames')
+  request: matched && m.request.object.metadata.?name.orValue('') == ''

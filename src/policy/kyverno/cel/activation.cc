@@ -103,6 +103,7 @@ void Activation::BindAs(const Activation& other) {
   bound_ = other.bound_;
   unbound_ = other.unbound_;
   request_object_ = other.request_object_;
+  requires_namespace_ = other.requires_namespace_;
 }
 
 void Activation::Bind(std::string_view name, const doc::Value& value) {
@@ -136,8 +137,9 @@ bool Activation::Resolve(std::string_view name, doc::Value& out) {
     out = doc::Value::Null();
     if (!json && !request.ns.empty() && !AdmitsNewNamespace(policy_, context_)) {
       const provider::Lookup& found = context_.RequestNamespace();
-      if (found.found()) out = found.object;
-      if (found.state == provider::Lookup::State::kUnknown) {
+      if (found.found()) {
+        out = found.object;
+      } else if (requires_namespace_ || found.state == provider::Lookup::State::kUnknown) {
         out = UnknownNamespace(request.ns, context_.arena);
       }
     }

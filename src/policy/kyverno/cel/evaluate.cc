@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "autogen/debugging.h"
+#include "autogen/excluded_names.h"
 #include "cel/kyverno/values.h"
 #include "doc/edit.h"
 #include "policy/common/blame.h"
@@ -359,7 +360,7 @@ bool ObjectMatches(const match::LabelSelector& selector, const match::AdmissionR
   return matches(request.object) || matches(request.old_object);
 }
 
-// An object without a name yet is known by what its name will start with.
+// A rule that selects by name knows an object without a name yet by what its name will start with.
 bool NameMatches(const match::Rule& rule, const match::AdmissionRequest& request) {
   if (rule.MatchesName(request.name)) return true;
   if (!request.name.empty()) return false;
@@ -405,10 +406,9 @@ ConstraintsResult MatchConstraints(const match::MatchResources& constraints,
           match::LabelsOf(request.object.is_null() ? request.old_object : request.object));
     });
   }
-  if (AnyRule(constraints.exclude_rules, request)) {
+  for (std::size_t i = 0; i < constraints.exclude_rules.size(); ++i) {
+    if (!autogen::Excludes(constraints.exclude_rules[i], request)) continue;
     return fail([&] {
-      std::size_t i = 0;
-      while (!AnyRule({constraints.exclude_rules[i]}, request)) ++i;
       return match::Mismatch{match::Mismatch::About::kRequest,
                              "excludeResourceRules[" + std::to_string(i) + "] matches"};
     });

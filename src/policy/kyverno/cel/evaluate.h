@@ -62,6 +62,10 @@ class Activation final : public PolicyActivation {
   // What `request.object` shows from now on, whatever becomes of the object of the request.
   void KeepRequestObject(const doc::Value& object) { request_object_ = object; }
 
+  // Makes it an error to read from `namespaceObject` if the Namespace is not found. The variable is
+  // otherwise null then, and a condition could take that for a Namespace without labels.
+  void RequireNamespace() { requires_namespace_ = true; }
+
   void BindExceptions(std::span<const std::string_view> images,
                       std::span<const std::string_view> allowed_values);
   void BindVariables() { variables_bound_ = true; }
@@ -86,6 +90,7 @@ class Activation final : public PolicyActivation {
   bool variables_bound_ = false;
   bool exceptions_bound_ = false;
   bool has_grants_ = false;
+  bool requires_namespace_ = false;
   doc::Value exceptions_;
   std::optional<doc::Value> request_object_;
   doc::Value request_;  // null: not made yet

@@ -198,7 +198,7 @@ bool MutatingSet::Mutate(std::span<const std::uint32_t> candidates, int pass,
     if (pass > 0 && !policy.reinvoke_if_needed) continue;
     context.StartPolicy(policy.info);
     const doc::Value before = context.request.object;
-    const Evaluation evaluation = EvaluateMutating(policy, original, context);
+    const Evaluation evaluation = EvaluateMutating(policy, context);
     verdict.NoteChange(policy.info, before, context.request.object);
     if (!evaluation.matched) continue;
     // Kyverno has no second run, so one must not deny because a patch, such as `remove`, is done.

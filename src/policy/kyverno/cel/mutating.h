@@ -63,10 +63,9 @@ FoundTargets FindTargets(const MutatingPolicy& policy, Activation& activation,
 // The request in which a target stands for itself, by the user of `trigger`. Views into the target.
 match::AdmissionRequest TargetRequest(const Target& target, const match::AdmissionRequest& trigger);
 
-// Replaces `context.request.object` when the policy changes it. `original`: the object as it came,
-// which `request.object` keeps showing.
-Evaluation EvaluateMutating(const MutatingPolicy& policy, const doc::Value& original,
-                            RequestContext& context);
+// Replaces `context.request.object` when the policy changes it. In all mutations of the policy, the
+// CEL variable `request.object` shows the object as the policy has received it.
+Evaluation EvaluateMutating(const MutatingPolicy& policy, RequestContext& context);
 
 // A policy with targets, on the request that triggers it: the changed objects are added to
 // `produced`.

@@ -148,7 +148,9 @@ class TargetRun {
         activation_(policy, context_) {
     context_.observer = nullptr;  // the trigger alone is shown
     activation_.Bind("request", trigger_request);
-    activation_.Bind("namespaceObject", doc::Value::Null());
+    activation_.RequireNamespace();
+    if (request_.kind.group.empty() && request_.kind.kind == "Namespace")
+      activation_.Bind("namespaceObject", target.object);
   }
 
   bool Matches(Evaluation& out) {
@@ -206,6 +208,7 @@ doc::Value TrySpec(const MutatingPolicy& rule, const doc::Value& object, Request
   RequestContext again(request, context);
   again.observer = nullptr;
   Activation activation(rule, again);
+  activation.KeepRequestObject(object);
   Evaluation out(context.arena);
   MutatingEvaluateRun(rule, activation, again, out)
       .Evaluate(rule.match_conditions, "spec.matchConditions", Effect::kAdmits);
@@ -285,8 +288,7 @@ bool SuitsTemplate(const MutatingPolicy& rule, const doc::Value& before, Request
 
 }  // namespace
 
-Evaluation EvaluateMutating(const MutatingPolicy& policy, const doc::Value& original,
-                            RequestContext& context) {
+Evaluation EvaluateMutating(const MutatingPolicy& policy, RequestContext& context) {
   Evaluation out(context.arena);
   const PolicyCommon* applicable = Applicable(policy, context, out);
   if (applicable == nullptr) return out;
@@ -295,11 +297,11 @@ Evaluation EvaluateMutating(const MutatingPolicy& policy, const doc::Value& orig
     out.Set(Outcome::kSkip, "", kNoExtraction);
     return out;
   }
+  const doc::Value before = context.request.object;
   Activation activation(rule, context);
-  activation.KeepRequestObject(original);
+  activation.KeepRequestObject(before);
   // A controller applies the policy to an object that is stored already.
   const Effect effect = context.reconciling != nullptr ? Effect::kWrites : Effect::kAdmits;
-  const doc::Value before = context.request.object;
   MutatingEvaluateRun(rule, activation, context, out)
       .Evaluate(rule.match_conditions, "spec.matchConditions", effect);
   if (rule.group && rule.generated.effect == autogen::GeneratedRule::Effect::kMutatesChanges &&

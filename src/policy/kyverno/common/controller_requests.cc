@@ -27,6 +27,17 @@ bool IsOwnOldObject(const match::AdmissionRequest& request, const RequestContext
   return is_manifest && !autogen::ReleasesPod(request) && KeepsLabelsAndAnnotations(request);
 }
 
+// An update that suspends or releases a Job keeps its labels and annotations too, so a Job that is
+// its own old object must also keep its spec, finalizers and owners.
+bool IsOwnOldJob(const match::AdmissionRequest& request, const RequestContext& context) {
+  const auto is_unchanged = [&](std::initializer_list<std::string_view> keys) {
+    return doc::DataEqual(doc::FieldAt(request.object, keys),
+                          doc::FieldAt(request.old_object, keys));
+  };
+  return IsOwnOldObject(request, context) && is_unchanged({"spec"}) &&
+         is_unchanged({"metadata", "finalizers"}) && is_unchanged({"metadata", "ownerReferences"});
+}
+
 }  // namespace
 
 bool SkipsGeneratedRule(autogen::GeneratedRule rule, const PolicyInfo& policy,
@@ -65,9 +76,15 @@ doc::Value WithoutBlockingChange(const doc::Value& before, const RequestContext&
   if (autogen::ProtectsPodSpec(sent) && !IsOwnOldObject(sent, context))
     return doc::WithEntry(context.arena, after, "spec", *spec);
   const doc::Value* pod = doc::Member(*spec, "template");
-  if (pod == nullptr || !autogen::ProtectsReplicaSetTemplate(sent)) return after;
-  return doc::WithEntry(context.arena, after, "spec",
-                        doc::WithEntry(context.arena, MapAt(after, "spec"), "template", *pod));
+  if (pod == nullptr) return after;
+  const auto with_template = [&](const doc::Value& kept) {
+    return doc::WithEntry(context.arena, after, "spec",
+                          doc::WithEntry(context.arena, MapAt(after, "spec"), "template", kept));
+  };
+  if (autogen::ProtectsReplicaSetTemplate(sent)) return with_template(*pod);
+  if (!autogen::ProtectsJobTemplate(sent) || IsOwnOldJob(sent, context)) return after;
+  return with_template(autogen::PermittedJobTemplate(
+      sent.old_object, doc::FieldAt(after, {"spec", "template"}), context.arena));
 }
 
 }  // namespace portcullis::policy::kyverno

@@ -15,8 +15,8 @@ namespace portcullis::policy::kyverno {
 bool SkipsGeneratedRule(autogen::GeneratedRule rule, const PolicyInfo& policy,
                         RequestContext& context);
 
-// Returns the mutated object, but with the Pod's spec or the ReplicaSet's template of `before` if
-// the request protects that (autogen/skips.h).
+// Returns the mutated object, but with the Pod's spec, or the ReplicaSet's or Job's template, of
+// `before` if the request protects that (autogen/skips.h).
 doc::Value WithoutBlockingChange(const doc::Value& before, const RequestContext& context);
 
 // Returns true if the request changes only the finalizers or owners of a Pod. `before` is its
