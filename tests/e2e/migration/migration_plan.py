@@ -713,6 +713,14 @@ def test_permissions():
     check("and granted as advised", not found(plan(0), "permission-missing"))
 
 
+def test_a_stored_provable_mistake():
+    put(classic("two-items", {"pattern": {"metadata": {"ownerReferences": [{"name": "a"}, {"kind": "B"}]}}}))
+    document = plan(1)
+    check("its policy loads", not found(document, "policy-broken"), document)
+    fields = found(document, "difference").get("ClusterPolicy two-items")
+    check("and its field is named", fields == ["spec.rules[0].validate.pattern.metadata.ownerReferences[1]"], document)
+
+
 def test_accounts_in_policies():
     both = [
         KYVERNO.account("background"),
