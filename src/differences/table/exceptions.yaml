@@ -188,6 +188,6 @@
   what: In Portcullis, an exclusion of a `podSecurity` rule or exception exempts only the values that it lists. Two exclusions of the host path `/var/log` do not exempt the host path `/`
   peer: In Kyverno 1.19 and 1.20, each exclusion removes the first violation of its field, whatever its value, so two that overlap remove one too many
   reason: An exclusion should not exempt more than it says
-  advice: Add the value that a denial names to `values`, or remove it from the Pod
+  advice: If a denial names a value that the Pod needs, add it to `values`
   directions: [denies-more, other-message]
   policy: rule.fields.exists(f, f.path in ['validate/podSecurity/exclude/values', 'podSecurity/values'])
