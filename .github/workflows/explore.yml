@@ -17,6 +17,7 @@ jobs:
       matrix:
         include:
           - {name: property tests of the command line, cache: test, command: ./dev test cli extra}
+          - {name: the laws, cache: test, command: ./dev build && tests/laws/run 100 $PORTCULLIS_SEED}
           - {name: shuffled scenarios, cache: cluster, command: PORTCULLIS_ORDER=$PORTCULLIS_SEED ./dev e2e}
           - {name: faults and workloads, cache: cluster, command: ./dev e2e chaos:--seed=$PORTCULLIS_SEED controller_chaos:--seed=$PORTCULLIS_SEED lifecycle:--seed=$PORTCULLIS_SEED}
           - {name: chart values for the library, cache: cluster, command: ./dev e2e requirements:--library=$PORTCULLIS_SEED}

@@ -24,6 +24,7 @@ jobs:
           - {name: tests of the whole library, cache: cluster, command: tools/fetch_suites --whole-library build && ./dev build && build/release/bin/portcullis test build/whole-library}
           - {name: extreme values of a megabyte, cache: test, command: PORTCULLIS_EXTREME_BYTES=1048576 ./dev test unit/pc_extremes_test}
           - {name: the chain and recorded requests, cache: cluster, command: ./dev test other/ctest && tests/chain/run build/release/bin/chain_simulator 2000 && tests/chain/run build/release/bin/chain_simulator library}
+          - {name: fixed seeds of the laws, cache: test, command: ./dev build && tests/laws/run 100}
           - {name: long failures of neighbours, cache: cluster, command: "./dev e2e neighbours:--seconds=90"}
           - {name: a tenth of the largest cluster, cache: cluster, command: ./dev build && export PORTCULLIS_KUBERNETES=1.34 && bench/large_cluster.py --check rbac tenants cel_tenants lookups && bench/large_cluster.py --check --mock clones together pause}
           - {name: fixed seeds of the controllers' simulation, cache: cluster, command: ./dev test other/ctest && build/release/bin/controller_simulator 2500 3000001 && build/release/bin/controller_simulator --teams 2500 3010001 && build/release/bin/controller_simulator --changes 2000 3020001}
