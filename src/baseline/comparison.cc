@@ -133,6 +133,12 @@ bool Comparison::Accept(const Identity& id, const Observation& observed, const F
     }
     if (reason != nullptr && observed.on_former_digest) observed.on_former_digest();
   }
+  if (reason == nullptr && !observed.former_field.empty()) {
+    Identity former = id;
+    former.field = observed.former_field;
+    former.value.clear();
+    reason = Take(former, observed);
+  }
   if (reason == nullptr && fallback && !Has(id) && !IsRecordedByCommand(id)) reason = fallback(id);
   Entry& seen =
       observed_.try_emplace(id, Entry{.id = id, .scope = scope_, .count = 0}).first->second;

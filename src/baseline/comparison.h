@@ -47,6 +47,9 @@ struct Observation {
   std::function<std::vector<std::string>()> former_digests = {};
   // Called if an entry with one of the `former_digests` accepts the problem.
   std::function<void()> on_former_digest = {};
+  // The absent field that earlier Portcullis versions blamed for the problem, if they blamed
+  // another than `id.field`. An entry with it accepts the problem too, and an update replaces it.
+  std::string_view former_field = {};
 };
 
 class Comparison {

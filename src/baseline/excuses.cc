@@ -139,8 +139,11 @@ bool Excuses::HasEarlierEntries(const std::string& policy) const {
 }
 
 const std::string* Excuses::IgnoreFor(const Finding& finding) {
-  return options_.allow_ignores ? ignores_.ReasonFor(finding.policy, finding.rule, finding.path)
-                                : nullptr;
+  if (!options_.allow_ignores) return nullptr;
+  const std::string* reason = ignores_.ReasonFor(finding.policy, finding.rule, finding.path);
+  return reason != nullptr || finding.former_field.empty()
+             ? reason
+             : ignores_.ReasonFor(finding.policy, finding.rule, finding.former_field);
 }
 
 std::string Excuses::Conclude(Match match, const Identity& id,
@@ -182,7 +185,8 @@ std::string Excuses::ReasonFor(const Finding& finding, const doc::Value& object,
       .id = id,
       .releases = deployers_.of_form,
       .is_release_gone = [this](const Identity& entry) { return IsReleaseGone(entry); },
-      .former_digests = finding.former_digests};
+      .former_digests = finding.former_digests,
+      .former_field = finding.former_field};
   const Match match = old_->Observe(*comparison_, observed, old);
   if (match != Match::kNew) return Conclude(match, id, {});
   std::vector<std::string> others = comparison_->OtherSources(id);

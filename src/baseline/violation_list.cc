@@ -288,6 +288,10 @@ class RepairSearch {
       // The check has rejected a whole item of this list, so it does check the list.
       const doc::PathView list = repair.path.first(repair.path.size() - 1);
       if (repair.removes_item() && StartsWith(leaf, list)) return true;
+      // A rule for Pods reads the namespace in a Pod template's metadata from the workload.
+      if (leaf.back().key == "metadata" && NamesTheObject(repair.path) &&
+          repair.path.back().key == "namespace")
+        return true;
       // The best guess for a wrong value is the one that the same field had in another item.
       const Value* wrong = doc::Lookup(check_.object, repair.path);
       if (wrong != nullptr && repair.path.back() == leaf.back() && fails_with(*wrong)) return true;
