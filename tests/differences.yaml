@@ -124,7 +124,7 @@
     request.kind.kind: [Deployment, StatefulSet, DaemonSet, ReplicaSet, Job, CronJob]
   answer: ' failed: '
 - id: autogen-accesses
-  what: Other ways to write `object.spec` in a CEL policy for Pods
+  what: Other ways to write `object.spec` in CEL for Pods
   why: A Deployment should get the same verdict as its Pods, however the expression is written
   permissive: true
   kind: autogen
@@ -183,6 +183,14 @@
   data: autogen
   when: {policy.spec.rules.*.validate.message: '*$(*pattern/*'}
   answer: attern/spec/jobTemplate/spec/template/spec/containers/
+- id: autogen-classic-namespace
+  what: '`metadata.namespace` in a classic rule for Pods'
+  why: A Pod lives in the namespace of its controller
+  permissive: true
+  kind: autogen
+  data: autogen
+  when: {policy.spec.rules: '*bject.metadata.namespace*'}
+  answer: bject.metadata.namespace
 - id: ipv4-mapped-addresses
   what: An IPv4-mapped address, as in `ip('::ffff:c0a8:1')`
   why: Kubernetes reports an error too
@@ -478,6 +486,23 @@
   data: jmespath-kyverno
   when: {expression: '*semver_compare(*'}
   answer: 'is not a semantic version: '
+- id: wildcards-match-digits
+  what: A wildcard under `Equals` or `NotEquals`, and a key that looks like a number
+  why: A rule that protects a label should not depend on whether its value has letters
+  permissive: true
+  kind: conditions
+  data: kyverno-conditions
+  when:
+    operator: [Equals, NotEquals]
+    key: [0*, 1*, 2*, 3*, 4*, 5*, 6*, 7*, 8*, 9*]
+  answer: [holds, does not hold]
+- id: wildcard-keys
+  what: A wildcard in the key of a pattern's label or annotation
+  why: One annotation should not hide the violation of another
+  kind: patterns
+  data: kyverno-patterns
+  when: {pattern.metadata.annotations: '*"a*":*', match.outcome: pass}
+  answer: at path /metadata/annotations/
 - id: golden-bad-exceptions
   what: An invalid exception
   why: One faulty exception should not block everything that its policy matches

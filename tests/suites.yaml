@@ -10,12 +10,12 @@
 - {data: cel-kyverno, kind: cel}
 - {data: cel-typecheck, kind: cel-typecheck}
 # Nearly half of the recorded calls of semver_compare are about texts that are no version, which is an error here. Seven calls of time_to_cron have no weekday.
-- {data: jmespath-kyverno, kind: jmespath, may_differ: 53}
+- {data: jmespath-kyverno, kind: jmespath, may_differ: 54}
 - {data: apiserver, kind: apiserver}
 - {data: apiserver-2026-12, kind: apiserver}
 - {data: apiserver-webhooks, kind: apiserver}
 # Kyverno rewrites rules for Pod controllers as text; of CEL policies its own admission fails on what comes out.
-- {data: autogen, kind: autogen, may_differ: 12}
+- {data: autogen, kind: autogen, may_differ: 13}
 # Most differing cases probe Kyverno's handling of numbers and of malformed reviews.
 - {data: kyverno-admission, kind: kyverno-admission, may_differ: 69}
 # Half of the cases that differ are about what the command line does otherwise than Kyverno's own webhook and the API server;

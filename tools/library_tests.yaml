@@ -47,12 +47,16 @@ src/cel:
   tests: [unit/pc_guide_test, unit/pc_oracle_test, unit/pc_policy_test, ctest/cel_*_replay, ctest/typed_replay, recorded/apiserver*, recorded/cel-*,
           recorded/public/cel-spec, cli/kubernetes_version_test, cli/result_types_test, cli/why_test]
   slow: [unit/pc_extremes_test, cli/explanations_test, cli/growth_test]
+src/cel/plan:
+  tests: [cli/function_results_test]
 src/cel/kyverno:
   tests: [recorded/kyverno-admission, recorded/kyverno-chainsaw, cli/context_test, cli/exception_api_test, cli/kyverno_1_20_test]
+src/jmespath/arithmetic_functions.cc:
+  tests: [cli/function_results_test]
 src/jmespath:
   tests: [unit/pc_assert_test, unit/pc_variables_test, ctest/jmespath_replay, ctest/typed_replay, recorded/jmespath-kyverno, recorded/public/jmespath,
-          recorded/variable-substitution, cli/classic_test, cli/jmespath_test]
-  slow: [unit/pc_extremes_test, cli/growth_test]
+          recorded/variable-substitution, cli/classic_test, cli/hidden_violations_test, cli/jmespath_test]
+  slow: [cli/laws_test, unit/pc_extremes_test, cli/growth_test]
 src/match:
   tests: [unit/pc_engine_test, unit/pc_policy_test, unit/pc_webhooks_test, recorded/apiserver*, recorded/kyverno-admission, recorded/kyverno-chainsaw,
           cli/namespace_scope_test, cli/server_test, cli/webhook_charts_test, cli/webhook_plan_test, cli/webhooks_test, cli/why_test]
@@ -72,22 +76,33 @@ src/variables:
           cli/context_test, cli/exception_scope_test, cli/growth_test, cli/large_objects_test, cli/misleading_policies_test, cli/mistakes_test,
           cli/remedies_test]
   slow: [ctest/metered, recorded/cases, cli/convert_test, cli/secrets_test]
+src/podsecurity/check.cc:
+  tests: [cli/pod_security_exclusions_test]
 src/podsecurity:
   tests: [unit/pc_policy_test, recorded/pod-security, recorded/public/pod-security, recorded/kyverno-chainsaw, recorded/kyverno-golden, cli/fix_test,
           cli/kubernetes_version_test, cli/predicted_pods_test]
   e2e: [standards]
+  slow: [cli/laws_test]
 src/pattern:
   tests: [unit/pc_policy_test, ctest/overlay_replay, ctest/pattern_replay, recorded/kyverno-admission, recorded/kyverno-conditions,
-          recorded/kyverno-golden, recorded/kyverno-patterns, cli/classic_test, cli/merges_and_deletions_test, cli/results_test]
-  slow: [ctest/metered, recorded/public/kyverno-golden/*, cli/convert_random_test, cli/large_objects_test]
+          recorded/kyverno-golden, recorded/kyverno-patterns, cli/classic_test, cli/hidden_violations_test, cli/merges_and_deletions_test,
+          cli/results_test, cli/strict_conditions_test]
+  slow: [cli/laws_test, ctest/metered, recorded/public/kyverno-golden/*, cli/convert_random_test, cli/large_objects_test]
 src/autogen/debug*:
   tests: [cli/debug_containers_test, cli/safe_debugging_test]
 src/autogen:
   tests: [unit/pc_controllers_test, unit/pc_policy_test, ctest/autogen_replay, recorded/autogen, recorded/kyverno-admission, recorded/kyverno-chainsaw,
           recorded/kyverno-golden, cli/accepted_by_kubernetes_test, cli/autogen_test, cli/classic_test, cli/container_exceptions_test, cli/convert_test,
-          cli/every_command_test, cli/generated_rules_test, cli/kyverno_1_20_test, cli/misleading_policies_test, cli/pod_metadata_test, cli/rollouts_test]
-  slow: [recorded/cases, recorded/public/kyverno-golden/*]
+          cli/every_command_test, cli/generated_rules_test, cli/kyverno_1_20_test, cli/misleading_policies_test, cli/pod_metadata_test, cli/rollouts_test,
+          cli/workload_namespace_test]
+  slow: [cli/laws_test, recorded/cases, recorded/public/kyverno-golden/*]
   e2e: [native, rollouts]
+src/autogen/excluded_names.*:
+  tests: [cli/mutation_inputs_test]
+  e2e: [real_controllers]
+src/autogen/skips.*:
+  tests: [cli/safe_mutations_test]
+  e2e: [real_controllers]
 src/autogen/failing_patches.*:
   tests: [cli/failing_patches_test]
   e2e: [version_rules]
@@ -121,14 +136,15 @@ src/policy/kyverno:
           cli/context_test, cli/exception*, cli/generated_rules_test, cli/kyverno_1_20_test, cli/kyverno_apply_test, cli/kyverno_parity_test,
           cli/misleading_policies_test, cli/namespace_scope_test, cli/pasted_placeholder_test, cli/pod_metadata_test, cli/reinvocation_test,
           cli/trust_boundaries_test]
-  slow: [recorded/public/kyverno-golden/*, cli/every_command_test]
-  e2e: [differential, exceptions, kyverno]
+  slow: [cli/laws_test, recorded/public/kyverno-golden/*, cli/every_command_test]
+  e2e: [differential, exceptions, kyverno, real_controllers]
 src/policy/kyverno/cel:
-  tests: [cli/safe_debugging_test, cli/safe_deletions_test]
+  tests: [cli/custom_workloads_test, cli/mutation_inputs_test, cli/safe_debugging_test, cli/safe_deletions_test]
 src/policy/kyverno/common:
   tests: [cli/safe_deletions_test, cli/safe_kinds_test, cli/safe_mutations_test, cli/safe_validations_test]
 src/policy/kyverno/classic/*:
-  tests: [cli/safe_debugging_test, cli/safe_deletions_test, cli/safe_validations_test]
+  tests: [cli/hidden_violations_test, cli/requester_rules_test, cli/strict_conditions_test, cli/workload_namespace_test,
+          cli/safe_debugging_test, cli/safe_deletions_test, cli/safe_validations_test]
 src/policy/kyverno/classic:
   tests: [recorded/kyverno-conditions, recorded/kyverno-patterns, recorded/variable-substitution, cli/action_overrides_test, cli/author_mistakes_test,
           cli/classic_test, cli/config_map_templates_test, cli/empty_fields_test, cli/existing_violations_test, cli/merges_and_deletions_test,
@@ -280,8 +296,9 @@ src/gaps:
   tests: [cli/followed_hints_test, cli/gaps_test]
 src/convert:
   tests: [cli/action_overrides_test, cli/container_exceptions_test, cli/convert_fields_test, cli/convert_files_test, cli/convert_random_test,
-          cli/convert_repository_test, cli/convert_test, cli/empty_fields_test, cli/merges_and_deletions_test]
-  slow: [cli/every_command_test, cli/respelling_test]
+          cli/convert_repository_test, cli/convert_test, cli/empty_fields_test, cli/hidden_violations_test, cli/merges_and_deletions_test,
+          cli/requester_rules_test, cli/strict_conditions_test, cli/workload_namespace_test]
+  slow: [cli/laws_test, cli/every_command_test, cli/respelling_test]
   e2e: [convert]
 src/convert/repository:
   tests: [extra/convert_replace_test]
@@ -378,6 +395,8 @@ tests/conformance:
   tests: [unit/pc_recorded_test, recorded/apiserver, recorded/kyverno-admission]
 tests/harness:
   tests: [cli/ci_test, cli/harness_test, cli/library_tests_test]
+tests/laws:
+  tests: [cli/laws_test]
 tests/simulation:
   tests: [ctest/*_simulation, ctest/promise_examples, ctest/race_examples, ctest/simulated_api_server]
   e2e: [api_contract, simulation_replay]

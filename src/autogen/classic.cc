@@ -7,6 +7,8 @@
 #include "autogen/controllers.h"
 #include "base/strings.h"
 #include "base/text.h"
+#include "cel/syntax/key_selection.h"
+#include "cel/syntax/parser.h"
 #include "doc/edit.h"
 #include "model/field_names.h"
 
@@ -199,6 +201,35 @@ bool IsExpanded(const Value& rule) {
 
 // ---- one rule -----------------------------------------------------------------------------------
 
+// Returns true if `rest`, the text behind `metadata` in JMESPath or CEL, selects the namespace.
+bool SelectsNamespace(std::string_view rest) {
+  constexpr std::string_view kSpellings[] = {
+      ".namespace",    ".\"namespace\"", ".?namespace",     ".__namespace__",  ".?__namespace__",
+      "['namespace']", "[?'namespace']", "[\"namespace\"]", "[?\"namespace\"]"};
+  rest.remove_prefix(std::min(rest.find_first_not_of(" \t\r\n"), rest.size()));
+  return std::ranges::any_of(kSpellings, [&](std::string_view spelling) {
+    return rest.starts_with(spelling) &&
+           (rest.size() == spelling.size() || !base::IsWordCharacter(rest[spelling.size()]));
+  });
+}
+
+// Returns true if `text` is CEL that selects the Pod's `spec` or `metadata` in a way that Kyverno's
+// replacement of text misses, as `object.?spec` does.
+bool HasMissedSelection(std::string_view text) {
+  cel::Ast ast;
+  if (!cel::ParseAny(text, ast)) return false;
+  for (cel::ExprId id = 1; id < ast.size(); ++id) {
+    const auto selection = cel::KeySelectionOf(ast, ast.node(id));
+    if (!selection || ast.node(id).kind == cel::ExprKind::kSelect) continue;
+    const cel::Expr& operand = ast.node(selection->operand);
+    if (operand.kind == cel::ExprKind::kIdent &&
+        (operand.name == "object" || operand.name == "oldObject") &&
+        (selection->key == "spec" || selection->key == "metadata"))
+      return true;
+  }
+  return false;
+}
+
 // Writes the rule for one group of workloads.
 class RuleMover {
  public:
@@ -241,6 +272,9 @@ class RuleMover {
     if (!has_body) return {};
     return Replace(moved.Build(arena_), static_cast<bool>(rule.validate.cel));
   }
+
+  bool reads_namespace() const { return reads_namespace_; }
+  bool has_missed_selection() const { return has_missed_selection_; }
 
  private:
   Value Name(std::string_view name) {
@@ -400,21 +434,46 @@ class RuleMover {
   }
 
   Value ReplaceText(const Value& text, bool cel) {
-    if (text.as_string().find("bject.") == std::string_view::npos) return text;
+    if (!text.as_string().contains("bject")) return text;
+    if (cel && HasMissedSelection(text.as_string())) {
+      if (const auto moved = RewriteExpression(text.as_string(), group_); moved.ok()) {
+        has_missed_selection_ = has_missed_selection_ || *moved != text.as_string();
+        return doc::MakeString(arena_, *moved);
+      }
+    }
     const std::string steps = JoinSteps(group_, ".");
     std::string moved(text.as_string());
     for (const std::string_view member : {"spec", "metadata"}) {
-      for (const std::string_view object : {"object.", "oldObject."}) {
-        const std::string path = Texts({cel ? "" : "request.", object});
-        moved = base::ReplaceAll(moved, Texts({path, member}), Texts({path, steps, member}));
-      }
+      for (const std::string_view object : {"object.", "oldObject."})
+        moved = Moved(moved, Texts({cel ? "" : "request.", object}), steps, member);
     }
     return moved == text.as_string() ? text : doc::MakeString(arena_, moved);
+  }
+
+  // Inserts `steps` wherever `member` follows `object` in `text`. The namespace stays where it is,
+  // because a Pod lives in the namespace of its workload.
+  std::string Moved(std::string_view text, std::string_view object, std::string_view steps,
+                    std::string_view member) {
+    const std::string path = Texts({object, member});
+    std::string out;
+    for (std::size_t at = text.find(path); at != std::string_view::npos; at = text.find(path)) {
+      out += text.substr(0, at + object.size());
+      text.remove_prefix(at + path.size());
+      if (member == "metadata" && SelectsNamespace(text)) {
+        reads_namespace_ = true;
+      } else {
+        out += steps;
+      }
+      out += member;
+    }
+    return out.append(text);
   }
 
   Group group_;
   base::Arena& arena_;
   Value kinds_;
+  bool reads_namespace_ = false;
+  bool has_missed_selection_ = false;
 };
 
 }  // namespace
@@ -477,9 +536,17 @@ ComputedRules ClassicRules(const Value& policy, base::Arena& arena) {
       if (!rules[i].written.is_map() || !IsExpanded(rules[i].written)) continue;
       for (const auto& [group, choice] : groups) {
         if (choice->names.empty()) continue;
-        const Value rule = RuleMover(group, *choice, arena).Run(rules[i], computed.warnings);
+        RuleMover mover(group, *choice, arena);
+        const Value rule = mover.Run(rules[i], computed.warnings);
         if (rule.is_null()) continue;
-        generated.push_back({{rule, i, true, group, choice->names, !rules[i].targets.empty()},
+        generated.push_back({{.rule = rule,
+                              .source = i,
+                              .generated = true,
+                              .group = group,
+                              .kinds = choice->names,
+                              .has_targets = !rules[i].targets.empty(),
+                              .reads_namespace = mover.reads_namespace(),
+                              .has_missed_selection = mover.has_missed_selection()},
                              model::DecodeRule(rule)});
       }
     }

@@ -46,6 +46,11 @@ struct RuleOrigin {
   // of the author's is for all but these.
   std::vector<std::string> kinds;
   bool has_targets = false;  // it mutates existing objects
+  // True if a generated rule reads the workload's `metadata.namespace`. Kyverno reads that of the
+  // Pod template, which has none.
+  bool reads_namespace = false;
+  // True if its CEL reads the Pod template where Kyverno reads the workload, as for `object.?spec`.
+  bool has_missed_selection = false;
 
   // Whether the rule is evaluated for objects of this kind.
   bool IsFor(std::string_view kind) const;

@@ -12,11 +12,12 @@
 #include "autogen/skips.h"
 #include "base/strings.h"
 #include "base/text.h"
+#include "differences/expression_forms.h"
+#include "differences/readings.h"
 #include "differences/related_rules.h"
 #include "doc/edit.h"
 #include "doc/literals.h"
 #include "go/text.h"
-#include "jmespath/syntax.h"
 #include "json/json.h"
 #include "model/exception.h"
 #include "model/field_names.h"
@@ -27,7 +28,6 @@
 #include "policy/kyverno/classic/mutate.h"
 #include "policy/kyverno/common/ttl.h"
 #include "schema/schema.h"
-#include "variables/scan.h"
 #include "world/hints/provable_mistakes.h"
 #include "world/policy_reads.h"
 
@@ -51,6 +51,8 @@ struct Scoped {
   Texts controllers = {};  // the Pod controllers that autogen adds
   bool is_refused = false;
   bool mutates_templates = false;
+  bool reads_namespace = false;       // see autogen::RuleOrigin
+  bool has_missed_selection = false;  // likewise
 
   std::string_view metadata(std::string_view field) const {
     return FieldOf(rule.document, "metadata").StringAt(field);
@@ -106,8 +108,10 @@ void AddRules(const Value& document, std::vector<Scoped>& all, base::Arena& aren
   if (all.size() == first || all[first].rule.name.empty()) return;
   for (const autogen::ComputedRule& computed : autogen::ClassicRules(document, arena).rules) {
     if (!computed.generated || first + computed.source >= all.size()) continue;
-    for (const std::string& kind : computed.kinds)
-      all[first + computed.source].controllers.insert(ResourceOfKind(kind));
+    Scoped& source = all[first + computed.source];
+    for (const std::string& kind : computed.kinds) source.controllers.insert(ResourceOfKind(kind));
+    source.reads_namespace = computed.reads_namespace;
+    source.has_missed_selection = computed.has_missed_selection;
   }
 }
 
@@ -211,89 +215,6 @@ std::vector<std::string> NamesOf(const std::vector<analysis::Item>& items) {
   return out;
 }
 
-// Returns the path that a JMESPath expression selects, such as "request/object/spec". Returns "" if
-// the expression does more than select fields.
-std::string SelectedPath(const jmespath::syntax::Node& node) {
-  using Kind = jmespath::syntax::Kind;
-  if (node.kind == Kind::kField) return doc::EscapePointerToken(node.name);
-  if (node.kind != Kind::kSubexpression) return {};
-  const std::string left = SelectedPath(*node.children[0]);
-  const std::string right = SelectedPath(*node.children[1]);
-  return left.empty() || right.empty() ? "" : left + "/" + right;
-}
-
-// Returns the fields that the `{{ }}` variables in `text` select without a default, and which must
-// therefore exist.
-Texts RequiredBy(std::string_view text) {
-  Texts out;
-  for (const variables::Piece& piece : variables::ScanText(text).pieces) {
-    if (piece.hole.empty() || piece.hole.front().pieces.size() != 1) continue;
-    if (const auto tree = jmespath::syntax::Parse(piece.hole.front().pieces.front().text);
-        tree.ok())
-      out.insert(SelectedPath((*tree)->root()));
-  }
-  out.erase("");
-  return out;
-}
-
-void AddSyntaxForms(const jmespath::syntax::Node& node, Texts& out) {
-  using Kind = jmespath::syntax::Kind;
-  if (node.kind == Kind::kValueProjection) out.insert("values");
-  if (node.kind == Kind::kLiteral && node.literal.is_string() &&
-      node.literal.as_string().contains("request.object"))
-    out.insert("quotedObject");
-  for (const jmespath::syntax::Node* child : node.children) AddSyntaxForms(*child, out);
-}
-
-// Returns true if the braces in `expression` are nested or unbalanced. Kyverno's pattern for
-// finding variables allows only one level of balanced braces.
-bool HasOddBraces(std::string_view expression) {
-  int depth = 0;
-  for (const char c : expression) {
-    depth += c == '{' ? 1 : c == '}' ? -1 : 0;
-    if (depth < 0 || depth > 1) return true;
-  }
-  return depth != 0;
-}
-
-// Adds to `out` the names of the syntax forms in `pieces` that Kyverno interprets differently, such
-// as "nested" (table/README.md).
-void AddForms(std::span<const variables::Piece> pieces, bool is_expression, Texts& out) {
-  std::string text;
-  for (const variables::Piece& piece : pieces) {
-    if (piece.hole.empty()) {
-      text += piece.text;
-      continue;
-    }
-    const variables::ScannedHole& hole = piece.hole.front();
-    if (is_expression) out.insert("nested");
-    if (hole.source.starts_with("{{-")) out.insert("shallow");
-    if (!text.empty() && !text.ends_with(jmespath::kHole) && (text.back() & 0x80) != 0)
-      out.insert("afterLetter");
-    AddForms(hole.pieces, true, out);
-    text += jmespath::kHole;
-  }
-  if (!is_expression) return;
-  if (HasOddBraces(text)) out.insert("braces");
-  if (const auto tree = jmespath::syntax::Parse(text); tree.ok())
-    AddSyntaxForms((*tree)->root(), out);
-}
-
-bool HasVariables(std::string_view text) {
-  return std::ranges::any_of(variables::ScanText(text).pieces,
-                             [](const variables::Piece& piece) { return !piece.hole.empty(); });
-}
-
-Texts FormsOf(std::string_view key, const Value& value) {
-  Texts out;
-  if (HasVariables(key)) out.insert("inKey");
-  AddForms(variables::ScanText(key).pieces, false, out);
-  if (value.is_string())
-    AddForms(variables::ScanText(value.as_string()).pieces, key == "jmesPath" || key == "list",
-             out);
-  return out;
-}
-
 // Returns true if a generate rule spells out a kind that is not built into Kubernetes.
 bool GeneratesCustomResources(const Rule& rule) {
   const auto is_custom = [](std::string_view api_version, std::string_view kind) {
@@ -363,11 +284,14 @@ class FactWriter {
         {"operations", List(one.operations)},
         {"controllers", Value::Bool(!one.controllers.empty())},
         {"autogen", Map({{"refused", Value::Bool(one.is_refused)},
-                         {"missed", Value::Bool(is_rewritten && IsMissedByKyverno(rule))},
+                         {"missed", Value::Bool(one.has_missed_selection ||
+                                                (is_rewritten && IsMissedByKyverno(rule)))},
+                         {"readsNamespace", Value::Bool(one.reads_namespace)},
                          {"mutatesTemplates", Value::Bool(one.mutates_templates)}})},
         {"generation", Generation(rule)},
         {"hasUnreadableTtl", Value::Bool(ttl && ttl->is_meant_to_end)},
         {"provableMistakes", List(mistakes)},
+        {"readings", List(ReadingsOf(rule))},
         {"checksDebugging", Value::Bool(ChecksDebugging(rule))},
         {"fields", fields.Build(arena_)},
         {"reads", Reads(rule)},

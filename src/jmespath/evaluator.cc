@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <string>
+#include <utility>
 
 #include "base/shorten.h"
 #include "base/work_meter.h"
@@ -204,11 +205,10 @@ bool Evaluator::Eval(const Code& code, const Value& current, Value& out) {
     case kSlice:
       return EvalSlice(code, current, out);
     case kFlatten:
-      return EvalFlatten(code, current, out);
     case kProjection:
     case kFilter:
     case kValues:
-      return EvalProjection(code, current, out);
+      return EvalItems(code, current, out);
     case kList:
       return EvalList(code, current, out);
     case kMap:
@@ -226,9 +226,22 @@ bool Evaluator::EvalOrNull(const Code& code, const Value& current, Value& out) {
 }
 
 bool Evaluator::EvalForgiving(const Code& code, const Value& current, Value& out) {
-  if (Eval(code, current, out)) return true;
+  const bool was_forgiving = std::exchange(is_forgiving_, true);
+  const bool has_value = Eval(code, current, out);
+  is_forgiving_ = was_forgiving;
+  if (has_value) return true;
   out = Value::Null();
   return failure_ != Failure::kEnd;
+}
+
+bool Evaluator::EvalItems(const Code& code, const Value& current, Value& out) {
+  const std::uint32_t dropped_before = dropped_items_;
+  const bool flattens = code.op == Code::Op::kFlatten;
+  if (!(flattens ? EvalFlatten(code, current, out) : EvalProjection(code, current, out)))
+    return false;
+  // An empty list would claim that nothing is there, although a dropped item may belong in it.
+  if (dropped_items_ != dropped_before && out.is_list() && out.size() == 0) out = Value::Null();
+  return true;
 }
 
 bool Evaluator::Take(const Answer& answer, Value& out) {
@@ -464,16 +477,21 @@ bool Evaluator::Project(const Code& each, const Code* condition, std::span<const
                         Value& out) {
   auto* results = arena_.AllocateArray<Value>(items.size());
   std::size_t count = 0;
+  bool has_dropped = false;
   for (const Value& item : items) {
-    if (condition != nullptr) {
-      Value holds;
-      if (!EvalOrNull(*condition, item, holds)) return false;
+    Value holds = Value::Bool(true);
+    if (condition == nullptr || EvalOrNull(*condition, item, holds)) {
       if (IsFalse(holds)) continue;
+      if (EvalOrNull(each, item, results[count])) {
+        if (!results[count].is_null()) ++count;
+        continue;
+      }
     }
-    Value& result = results[count];
-    if (!EvalOrNull(each, item, result)) return false;
-    if (!result.is_null()) ++count;
+    if (!is_forgiving_ || failure_ == Failure::kEnd) return false;
+    has_dropped = true;
+    ++dropped_items_;
   }
+  if (has_dropped && count == 0) return Fail("no item can be evaluated");
   out = Value::List({results, count});
   return true;
 }

@@ -52,13 +52,15 @@ class Evaluator {
   bool EvalAnd(const Code& code, const doc::Value& current, doc::Value& out);
   bool EvalCompare(const Code& code, const doc::Value& current, doc::Value& out);
   bool EvalSlice(const Code& code, const doc::Value& current, doc::Value& out);
+  // Evaluates `[]`, a filter or another projection.
+  bool EvalItems(const Code& code, const doc::Value& current, doc::Value& out);
   bool EvalFlatten(const Code& code, const doc::Value& current, doc::Value& out);
   bool EvalProjection(const Code& code, const doc::Value& current, doc::Value& out);
   bool EvalList(const Code& code, const doc::Value& current, doc::Value& out);
   bool EvalMap(const Code& code, const doc::Value& current, doc::Value& out);
   bool EvalCall(const Code& code, const doc::Value& current, doc::Value& out);
 
-  // As Eval, but any error is null.
+  // As Eval, but any error is null. An error in one item of a projection drops only that item.
   bool EvalForgiving(const Code& code, const doc::Value& current, doc::Value& out);
   bool Project(const Code& each, const Code* condition, std::span<const doc::Value> items,
                doc::Value& out);
@@ -86,6 +88,8 @@ class Evaluator {
   std::uint32_t steps_ = 0;
   std::size_t first_byte_ = 0;
   bool has_unprintable_ = false;
+  bool is_forgiving_ = false;  // true inside EvalForgiving
+  std::uint32_t dropped_items_ = 0;
 };
 
 // Whether a value counts as false: false, null, and whatever is empty.

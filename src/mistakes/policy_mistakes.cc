@@ -449,11 +449,12 @@ class MistakeFinder {
     Expressions(part);
   }
 
-  // Warns of a read of the object's name or namespace. On a Pod controller, autogen makes it read
-  // the Pod template's metadata, which has neither.
+  // Warns of a read of the object's name, and of a pattern for its name or namespace. On a Pod
+  // controller, autogen moves those to the Pod template's metadata, which has neither.
   void MovedName(const PolicyText& text, bool has_cel) {
     if (text.name().starts_with("message") || text.IsBelow("reportProperties")) return;
     for (const std::string name : {"namespace", "name"}) {
+      if (name == "namespace" && !IsMetadataPattern(text, name)) continue;
       const std::string problem =
           "on Pod controllers this reads the " + name + " of the Pod template, which has none";
       const std::string meant = "request." + name;

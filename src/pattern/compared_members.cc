@@ -63,17 +63,17 @@ class Comparison {
     }
     for (const doc::MapEntry& entry : pattern.as_map()) {
       const AnchoredKey key = ReadAnchor(entry.key.as_string());
-      const Value* member = found.Find(key.key);
-      std::string name(key.key);
-      if (member == nullptr && HasWildcard(key.key)) {
-        for (const doc::MapEntry& own : found.as_map()) {
-          if (!MatchWildcard(key.key, own.key.as_string())) continue;
-          member = &own.value;
-          name = own.key.as_string();
-          break;
-        }
+      bool has_match = false;
+      for (const doc::MapEntry& own : found.as_map()) {
+        if (!HasWildcard(key.key)) break;
+        if (!MatchWildcard(key.key, own.key.as_string())) continue;
+        has_match = true;
+        Below(std::string(own.key.as_string()), entry.value, own.value, key.anchor);
       }
-      Below(std::move(name), entry.value, member == nullptr ? Value::Null() : *member, key.anchor);
+      if (has_match) continue;
+      const Value* member = found.Find(key.key);
+      Below(std::string(key.key), entry.value, member == nullptr ? Value::Null() : *member,
+            key.anchor);
     }
   }
 

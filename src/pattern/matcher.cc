@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "absl/container/inlined_vector.h"
 #include "base/hash.h"
 #include "base/shorten.h"
 #include "base/temporary_memory.h"
@@ -106,8 +107,11 @@ class MatchRun {
   }
 
   bool has_excused() const { return has_excused_; }
-  // From now on only the verdict counts.
-  void BeQuiet() { quiet_ = true; }
+  // From now on the pattern is a condition, of which only the verdict counts.
+  void OnlySelect() {
+    quiet_ = true;
+    purpose_ = Purpose::kSelects;
+  }
 
  private:
   enum class Presence : std::uint8_t { kUnseen, kAbsent, kPresent };
@@ -250,19 +254,33 @@ class MatchRun {
       case Anchor::kNegation:
         return NewFault(Fault::Kind::kNegation, &below, *member, Value());
       case Anchor::kExistence:
-        return MatchExistence(*entry.node, *member, &below);
+        return MatchExistence(entry, *member, &below);
       case Anchor::kEquality:
+        if (entry.is_optional_list && purpose_ == Purpose::kChecks)
+          return MatchOptionalList(*entry.node, *member, &below);
         return Match(*entry.node, *member, &below);
       default:
         return MatchCondition(Fault::Kind::kCondition, *entry.node, *member, &below);
     }
   }
 
+  // A list whose items are all skipped counts as absent. The keys that its items lack are then
+  // forgotten too, or they would turn a failure elsewhere into an error.
+  Fault* MatchOptionalList(const Node& node, const Value& found, const Way* way) {
+    const absl::InlinedVector<Presence, 16> seen_before(seen_, seen_ + anchors_);
+    Fault* fault = Match(node, found, way);
+    if (fault == nullptr || !fault->skips()) return fault;
+    std::ranges::copy(seen_before, seen_);
+    return nullptr;
+  }
+
   // A condition sees exempt items as they are.
   Fault* MatchCondition(Fault::Kind kind, const Node& node, const Value& found, const Way* way) {
     const std::span<const Value> exempt = std::exchange(exempt_, {});
     const bool was_in_exempt_item = std::exchange(is_in_exempt_item_, false);
+    const Purpose outer = std::exchange(purpose_, Purpose::kSelects);
     const Fault* fault = Match(node, found, way);
+    purpose_ = outer;
     exempt_ = exempt;
     is_in_exempt_item_ = was_in_exempt_item;
     return fault == nullptr ? nullptr : NewFault(kind, way, Value(), Value(), fault);
@@ -283,7 +301,8 @@ class MatchRun {
   }
 
   // For each pattern one item of the resource must fit.
-  Fault* MatchExistence(const Node& node, const Value& found, const Way* way) {
+  Fault* MatchExistence(const Entry& entry, const Value& found, const Way* way) {
+    const Node& node = *entry.node;
     const Value& pattern = node.pattern;
     if (!found.is_list()) {
       return NewFault(Fault::Kind::kExistenceResource, way, found, pattern);
@@ -295,6 +314,7 @@ class MatchRun {
       }
       const bool was_quiet = quiet_;
       quiet_ = true;
+      const Purpose outer = std::exchange(purpose_, entry.PurposeInside(purpose_));
       std::int64_t index = 0;
       const bool exists =
           std::any_of(found.as_list().begin(), found.as_list().end(), [&](const Value& item) {
@@ -302,12 +322,27 @@ class MatchRun {
             return Match(*wanted, item, &below) == nullptr;
           });
       quiet_ = was_quiet;
+      purpose_ = outer;
       if (!exists) return NewFault(Fault::Kind::kExistence, way, found, wanted->pattern);
     }
     return nullptr;
   }
 
-  // Each key with a wildcard stands for the first label that it matches, if there is one.
+  // Returns the label that decides for a key with wildcards, or null if the key matches none. A
+  // check must hold for all labels, so one that does not fit decides. In a condition, the first in
+  // the alphabet decides, which is the order in which an API server sends them.
+  const doc::MapEntry* DecidingLabel(const Entry& entry, const Value& labels) const {
+    const bool checks_all = entry.ChecksAllMatches(purpose_);
+    const doc::MapEntry* first = nullptr;
+    for (const doc::MapEntry& label : labels.as_map()) {
+      if (!MatchWildcard(entry.key, label.key.as_string())) continue;
+      if (checks_all && !entry.node->scalar.Fits(label.value)) return &label;
+      if (first == nullptr || label.key.as_string() < first->key.as_string()) first = &label;
+    }
+    return first;
+  }
+
+  // Matches a map of labels or annotations in which some keys have wildcards.
   Fault* MatchLabels(const Node& node, const Value& found, const Way* way) {
     const std::size_t count = node.anchored.size() + node.plain.size();
     Entry* entries = arena_.AllocateArray<Entry>(count);
@@ -316,12 +351,9 @@ class MatchRun {
     for (Entry& entry : std::span(entries, count)) {
       if (!entry.wildcard) continue;
       if (!base::CountWork(1)) return &quiet_failure_;
-      for (const doc::MapEntry& member : found.as_map()) {
-        const std::string_view key = member.key.as_string();
-        if (!MatchWildcard(entry.key, key)) continue;
-        entry.key = key;
-        entry.hash = base::HashBytes(key);
-        break;
+      if (const doc::MapEntry* label = DecidingLabel(entry, found)) {
+        entry.key = label->key.as_string();
+        entry.hash = base::HashBytes(entry.key);
       }
     }
     const std::size_t first = Arrange({entries, count});
@@ -333,6 +365,7 @@ class MatchRun {
   std::span<const Value> exempt_;
   bool is_in_exempt_item_ = false;
   bool has_excused_ = false;
+  Purpose purpose_ = Purpose::kChecks;
   Presence* seen_ = nullptr;
   // While only the verdict counts, these stand for every fault.
   bool quiet_ = false;
@@ -449,7 +482,7 @@ const Matcher* Matcher::Compile(const Value& pattern, base::Arena& arena) {
 bool Matcher::Fits(const Value& resource, base::Arena& arena) const {
   const base::TemporaryMemory temporary(arena);
   MatchRun run(arena, anchors_, {});
-  run.BeQuiet();
+  run.OnlySelect();
   return run.Match(*root_, resource, nullptr) == nullptr;
 }
 

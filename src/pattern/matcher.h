@@ -55,7 +55,7 @@ class Matcher {
   // decide whether the pattern applies.
   Mismatch Match(const doc::Value& resource, base::Arena& arena,
                  std::span<const doc::Value> exempt = {}) const;
-  // Whether the outcome of Match is kPass. It leaves nothing in the arena.
+  // Whether the resource meets the pattern as a condition. It leaves nothing in the arena.
   bool Fits(const doc::Value& resource, base::Arena& arena) const;
 
  private:

@@ -121,42 +121,40 @@ std::optional<Value> NumberOf(const Value& value) {
 }
 
 // Durations, then quantities, then numbers, then versions: the first that the key can be decides.
-bool CompareOrder(Operator op, const Value& key, const Value& value) {
-  if (!key.is_number() && !key.is_string()) return false;
-  if (const auto order = OrderOfDurations(key, value)) return HoldsOrder(op, *order);
-  if (const auto order = OrderOfQuantities(key, value)) return HoldsOrder(op, *order);
+std::optional<int> OrderOf(Operator op, const Value& key, const Value& value) {
+  if (OrdersOnlyDurations(op)) {
+    const std::optional<Nanoseconds> a = DurationOf(key);
+    const std::optional<Nanoseconds> b = DurationOf(value);
+    return a && b ? std::optional(Order(*a, *b)) : std::nullopt;
+  }
+  if (!key.is_number() && !key.is_string()) return std::nullopt;
+  if (const auto order = OrderOfDurations(key, value)) return order;
+  if (const auto order = OrderOfQuantities(key, value)) return order;
   if (const auto number = NumberOf(key)) {
     const auto other = NumberOf(value);
-    return other && HoldsOrder(op, doc::CompareNumbers(*number, *other));
+    return other ? std::optional(doc::CompareNumbers(*number, *other)) : std::nullopt;
   }
-  if (!value.is_string()) return false;
+  if (!value.is_string()) return std::nullopt;
   const auto version = go::ParseSemver(key.as_string());
   const auto other = go::ParseSemver(value.as_string());
-  return version.ok() && other.ok() && HoldsOrder(op, version->Compare(*other));
-}
-
-bool CompareDurations(Operator op, const Value& key, const Value& value) {
-  const std::optional<Nanoseconds> a = DurationOf(key);
-  const std::optional<Nanoseconds> b = DurationOf(value);
-  return a && b && HoldsOrder(op, Order(*a, *b));
+  return version.ok() && other.ok() ? std::optional(version->Compare(*other)) : std::nullopt;
 }
 
 // ---- equality -------------------------------------------------------------------------------
 
-bool EqualTexts(const Value& key, const Value& value) {
+bool FitsValue(std::string_view value, std::string_view key, Strictness strict) {
+  return strict.plain_value ? value == key : MatchWildcard(value, key);
+}
+
+bool EqualTexts(const Value& key, const Value& value, Strictness strict) {
   if (const auto order = OrderOfDurations(key, value)) return *order == 0;
-  if (!value.is_string()) return false;
-  const Measures measures = Measures::Of(key.as_string());
-  if (measures.is_quantity && value.size() > 0) {
-    const auto order = OrderOfQuantities(key, value);
-    return order && *order == 0;
-  }
-  return MatchWildcard(value.as_string(), key.as_string());
+  if (const auto order = OrderOfQuantities(key, value)) return *order == 0;
+  return value.is_string() && FitsValue(value.as_string(), key.as_string(), strict);
 }
 
 // `key` is not null.
-bool IsEqual(const Value& key, const Value& value) {
-  if (key.is_string()) return EqualTexts(key, value);
+bool IsEqual(const Value& key, const Value& value, Strictness strict) {
+  if (key.is_string()) return EqualTexts(key, value, strict);
   if (key.is_number()) {
     const auto other = NumberOf(value);
     return other && doc::CompareNumbers(key, *other) == 0;
@@ -188,7 +186,7 @@ base::Result<Value> ParseMembers(const Value& text, base::Arena& arena) {
   return json::Parse(text.as_string(), arena);
 }
 
-constexpr PlainSides kNoWildcards{.key = true, .value = true};
+constexpr Strictness kNoWildcards{.plain_key = true, .plain_value = true};
 
 using Texts = std::span<const std::string_view>;
 
@@ -205,6 +203,8 @@ bool AllStrings(const Value& list) {
                                        [](const Value& item) { return item.is_string(); });
 }
 
+bool IsNumberOrBool(const Value& value) { return value.is_number() || value.is_bool(); }
+
 // What the value of a condition says about members.
 struct Members {
   enum class Kind : std::uint8_t {
@@ -213,7 +213,7 @@ struct Members {
     kRange,  // `range`
   };
   Kind kind = Kind::kNone;
-  PlainSides plain;
+  Strictness strict;
   Texts texts;  // those with wildcards first, the others in order
   std::size_t wild = 0;
   Term range;
@@ -225,11 +225,11 @@ struct Members {
       return range.Fits(subject);
     }
     // A key with wildcards is compared with each text, one without with the wild ones.
-    const bool is_wild = !plain.key && HasWildcard(text);
+    const bool is_wild = !strict.plain_key && HasWildcard(text);
     const Texts compared = is_wild ? texts : texts.first(wild);
     const auto ends_search = [&](std::string_view other) {
       return (is_wild && MatchWildcard(text, other)) ||
-             (!plain.value && MatchWildcard(other, text)) || !base::CountWork(1);
+             (!strict.plain_value && MatchWildcard(other, text)) || !base::CountWork(1);
     };
     return std::ranges::any_of(compared, ends_search) ||
            (!is_wild && std::binary_search(texts.begin() + static_cast<std::ptrdiff_t>(wild),
@@ -237,12 +237,12 @@ struct Members {
   }
 };
 
-Members ListMembers(const Value& list, PlainSides sides, base::Arena& arena) {
+Members ListMembers(const Value& list, Strictness strict, base::Arena& arena) {
   Members out;
   out.kind = Members::Kind::kTexts;
-  out.plain = sides;
+  out.strict = strict;
   const std::span<std::string_view> texts = TextsOf(list, arena);
-  const auto plain = sides.value
+  const auto plain = strict.plain_value
                          ? texts.begin()
                          : std::partition(texts.begin(), texts.end(), [](std::string_view text) {
                              return MayRead(text) && HasWildcard(text);
@@ -255,14 +255,17 @@ Members ListMembers(const Value& list, PlainSides sides, base::Arena& arena) {
   return out;
 }
 
-// A text that is a JSON document must be a list of strings; any other text stands for itself, and
+Members OnlyMember(const Value& value, Strictness strict, base::Arena& arena) {
+  return ListMembers(doc::MakeList(arena, {&value, 1}), strict, arena);
+}
+
+// A text that is a JSON document must be a list of scalars; any other text stands for itself, and
 // so does a number or the like.
-Members TextMembers(const Value& value, PlainSides plain, base::Arena& arena) {
+Members TextMembers(const Value& value, Strictness strict, base::Arena& arena) {
   const auto parsed = ParseMembers(value, arena);
-  if (!parsed.ok() || !(parsed->is_list() || parsed->is_map())) {
-    return ListMembers(doc::MakeList(arena, {&value, 1}), plain, arena);
-  }
-  return AllStrings(*parsed) ? ListMembers(*parsed, plain, arena) : Members();
+  if (!parsed.ok() || !(parsed->is_list() || parsed->is_map()))
+    return OnlyMember(value, strict, arena);
+  return IsListOfScalars(*parsed) ? ListMembers(*parsed, strict, arena) : Members();
 }
 
 bool RangeMembers(const Value& value, Members& out) {
@@ -273,36 +276,34 @@ bool RangeMembers(const Value& value, Members& out) {
   return true;
 }
 
-constexpr bool IsNegated(Operator op) {
-  return op == Operator::kNotIn || op == Operator::kAnyNotIn || op == Operator::kAllNotIn;
-}
-
 bool ScalarIn(Operator op, const Value& key, const Value& value, base::Arena& arena,
-              PlainSides plain) {
+              Strictness strict) {
   const bool negated = IsNegated(op);
   const bool deprecated = op == Operator::kIn || op == Operator::kNotIn;
   const std::string_view text = TextOf(key, arena);
   Members members;
   if (value.is_list()) {
-    members = ListMembers(value, plain, arena);
+    members = ListMembers(value, strict, arena);
   } else if (!value.is_string()) {
-    return false;
-  } else if (plain.value ? value.as_string() == text : MatchWildcard(value.as_string(), text)) {
+    if (strict.unreadable_is_empty && IsNumberOrBool(value))
+      members = OnlyMember(value, strict, arena);
+  } else if (FitsValue(value.as_string(), text, strict)) {
     return !negated;
   } else if (deprecated) {
     // No range, and no text that stands for itself.
     const auto parsed = ParseMembers(value, arena);
-    if (!parsed.ok() || !AllStrings(*parsed)) return false;
-    members = ListMembers(*parsed, kNoWildcards, arena);
+    if (parsed.ok() && IsListOfScalars(*parsed))
+      members = ListMembers(*parsed, kNoWildcards, arena);
   } else if (!RangeMembers(value, members)) {
     members = TextMembers(value, kNoWildcards, arena);
   }
-  if (members.kind == Members::Kind::kNone) return false;
+  if (members.kind == Members::Kind::kNone && !strict.unreadable_is_empty) return false;
   return members.Has(key, text) != negated;
 }
 
 // In and NotIn of a list: sets of strings, without wildcards.
-bool ListInSet(Operator op, const Value& key, const Value& value, base::Arena& arena) {
+bool ListInSet(Operator op, const Value& key, const Value& value, base::Arena& arena,
+               Strictness strict) {
   if (!AllStrings(key)) return false;
   Value set = value;
   if (value.is_string()) {
@@ -310,10 +311,12 @@ bool ListInSet(Operator op, const Value& key, const Value& value, base::Arena& a
       return op == Operator::kIn;
     }
     const auto parsed = ParseMembers(value, arena);
-    if (!parsed.ok()) return false;
-    set = *parsed;
+    set = parsed.ok() ? *parsed : Value();
   }
-  if (!AllStrings(set)) return false;
+  if (!(value.is_string() ? IsListOfScalars(set) : AllStrings(set))) {
+    if (!strict.unreadable_is_empty) return false;
+    set = Value::List({});
+  }
   const Members members = ListMembers(set, kNoWildcards, arena);
   const bool all = std::all_of(key.as_list().begin(), key.as_list().end(), [&](const Value& item) {
     return members.Has(item, item.as_string());
@@ -322,20 +325,21 @@ bool ListInSet(Operator op, const Value& key, const Value& value, base::Arena& a
 }
 
 bool ListIn(Operator op, const Value& key, const Value& value, base::Arena& arena,
-            PlainSides plain) {
-  if (op == Operator::kIn || op == Operator::kNotIn) return ListInSet(op, key, value, arena);
+            Strictness strict) {
+  if (op == Operator::kIn || op == Operator::kNotIn)
+    return ListInSet(op, key, value, arena, strict);
   const Texts texts = TextsOf(key, arena);
   Members members;
   if (value.is_list()) {
-    members = ListMembers(value, plain, arena);
+    members = ListMembers(value, strict, arena);
   } else if (value.is_string()) {
     if (texts.size() == 1 && texts[0] == value.as_string()) return !IsNegated(op);
-    if (!RangeMembers(value, members)) members = TextMembers(value, plain, arena);
-  } else if ((value.is_number() || value.is_bool()) &&
-             (op == Operator::kAnyIn || op == Operator::kAnyNotIn)) {
-    members = ListMembers(doc::MakeList(arena, {&value, 1}), plain, arena);
+    if (!RangeMembers(value, members)) members = TextMembers(value, strict, arena);
+  } else if (IsNumberOrBool(value) &&
+             (op == Operator::kAnyIn || op == Operator::kAnyNotIn || strict.unreadable_is_empty)) {
+    members = OnlyMember(value, strict, arena);
   }
-  if (members.kind == Members::Kind::kNone) return false;
+  if (members.kind == Members::Kind::kNone && !strict.unreadable_is_empty) return false;
   std::size_t held = 0;
   for (std::size_t i = 0; i < texts.size(); ++i) {
     if (members.Has(key.as_list()[i], texts[i])) ++held;
@@ -366,15 +370,15 @@ std::optional<Operator> ParseOperator(std::string_view name) {
 }
 
 bool Compare(Operator op, const Value& key, const Value& value, base::Arena& arena,
-             PlainSides plain) {
+             Strictness strict) {
   if (key.is_null() || (key.is_string() && !MayRead(key.as_string())) ||
       (value.is_string() && !MayRead(value.as_string())))
     return false;
   switch (op) {
     case Operator::kEquals:
-      return IsEqual(key, value);
+      return IsEqual(key, value, strict);
     case Operator::kNotEquals:
-      return !IsEqual(key, value);
+      return !IsEqual(key, value, strict);
     case Operator::kIn:
     case Operator::kAnyIn:
     case Operator::kAllIn:
@@ -383,23 +387,34 @@ bool Compare(Operator op, const Value& key, const Value& value, base::Arena& are
     case Operator::kAllNotIn: {
       if (key.is_map()) return false;
       const base::TemporaryMemory for_members(arena);
-      return key.is_list() ? ListIn(op, key, value, arena, plain)
-                           : ScalarIn(op, key, value, arena, plain);
+      return key.is_list() ? ListIn(op, key, value, arena, strict)
+                           : ScalarIn(op, key, value, arena, strict);
     }
     case Operator::kGreaterThan:
     case Operator::kGreaterThanOrEquals:
     case Operator::kLessThan:
     case Operator::kLessThanOrEquals:
-      return CompareOrder(op, key, value);
     case Operator::kDurationGreaterThan:
     case Operator::kDurationGreaterThanOrEquals:
     case Operator::kDurationLessThan:
-    case Operator::kDurationLessThanOrEquals:
-      return CompareDurations(op, key, value);
+    case Operator::kDurationLessThanOrEquals: {
+      const std::optional<int> order = OrderOf(op, key, value);
+      return order && HoldsOrder(op, *order);
+    }
     case Operator::kNever:
       break;
   }
   return false;
+}
+
+bool AreOrdered(Operator op, const Value& key, const Value& value) {
+  return OrderOf(op, key, value).has_value();
+}
+
+bool IsListOfScalars(const Value& parsed) {
+  return parsed.is_list() && std::ranges::all_of(parsed.as_list(), [](const Value& item) {
+           return item.is_string() || IsNumberOrBool(item);
+         });
 }
 
 }  // namespace portcullis::pattern

@@ -52,19 +52,43 @@ enum class Operator : std::uint8_t {
   kNever,  // a known name in a spelling for which Kyverno always answers no
 };
 
+constexpr bool IsSetOperator(Operator op) {
+  return op >= Operator::kIn && op <= Operator::kAllNotIn;
+}
+constexpr bool IsOrder(Operator op) {
+  return op >= Operator::kGreaterThan && op != Operator::kNever;
+}
+constexpr bool OrdersOnlyDurations(Operator op) {
+  return IsOrder(op) && op >= Operator::kDurationGreaterThan;
+}
+// Returns true for an operator that holds if the key is not found in the value.
+constexpr bool IsNegated(Operator op) {
+  return op == Operator::kNotEquals || (op >= Operator::kNotIn && op <= Operator::kAllNotIn);
+}
+
 // Nullopt: no operator has this name.
 std::optional<Operator> ParseOperator(std::string_view name);
 
-// Says in which sides of a set operator `*` and `?` are plain text instead of wildcards.
-struct PlainSides {
-  bool key = false;
-  bool value = false;
+// Makes an operator read its sides more strictly than Kyverno does.
+struct Strictness {
+  // These two make `*` and `?` plain text in one side. The key of Equals never has wildcards.
+  bool plain_key = false;
+  bool plain_value = false;
+  // If true, a value that is no list, such as a JSON map, has no members. Otherwise no set operator
+  // holds of it, not even AnyNotIn.
+  bool unreadable_is_empty = false;
 };
 
 // `key OP value` of a condition.
 // The result means nothing if `arena.has_refused()` afterwards.
 bool Compare(Operator op, const doc::Value& key, const doc::Value& value, base::Arena& arena,
-             PlainSides plain = {});
+             Strictness strict = {});
+
+// Returns true if an operator such as GreaterThan can order the two sides.
+bool AreOrdered(Operator op, const doc::Value& key, const doc::Value& value);
+
+// Returns true if `parsed`, which was the JSON text of a condition's value, stands for a set.
+bool IsListOfScalars(const doc::Value& parsed);
 
 }  // namespace portcullis::pattern
 

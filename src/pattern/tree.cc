@@ -25,6 +25,13 @@ bool ComesFirst(Anchor anchor) {
          anchor == Anchor::kEquality || anchor == Anchor::kNegation;
 }
 
+// Returns true if the entry demands something of the object, and does not only select it.
+bool IsCheck(const Entry& entry) {
+  if (entry.is_condition()) return false;
+  return entry.anchor == Anchor::kNegation || entry.anchor == Anchor::kExistence ||
+         entry.node->has_checks;
+}
+
 // The known tree that `pattern` wraps, or null. The keys around it must have no anchors and not be
 // `metadata`, or its anchors would need other numbers and its keys could have wildcards.
 const CompiledTree* FindWrapped(Value pattern, const KnownTrees& known) {
@@ -55,6 +62,7 @@ class TreeCompiler {
       CompileList(*node, depth);
     } else {
       node->scalar = ScalarPattern::Compile(pattern, arena_);
+      node->has_checks = true;
     }
     return node;
   }
@@ -81,12 +89,20 @@ class TreeCompiler {
                          member.value.as_string() == "*";
       entry.early = entry.anchor == Anchor::kGlobal || entry.node->has_anchors;
       entry.wildcard = place == Place::kLabels && base::HasWildcard(entry.key);
+      entry.is_optional_list = entry.anchor == Anchor::kEquality && member.value.is_list() &&
+                               entry.node->has_checks && entry.node->has_conditions &&
+                               !entry.node->has_global;
       if (entry.anchor == Anchor::kCondition || entry.anchor == Anchor::kExistence) {
         entry.track = Track(entry.raw);
       }
       node.has_wildcards = node.has_wildcards || entry.wildcard;
       node.has_anchors =
           node.has_anchors || entry.anchor != Anchor::kNone || entry.node->has_anchors;
+      node.has_checks = node.has_checks || IsCheck(entry);
+      node.has_conditions =
+          node.has_conditions || entry.anchor == Anchor::kCondition || entry.node->has_conditions;
+      node.has_global =
+          node.has_global || entry.anchor == Anchor::kGlobal || entry.node->has_global;
     }
     const std::size_t first = Arrange({entries, n});
     node.anchored = {entries, first};
@@ -108,6 +124,9 @@ class TreeCompiler {
     for (std::size_t i = 0; i < patterns.size(); ++i) {
       items[i] = Compile(patterns[i], Place::kElsewhere, depth + 1);
       node.has_anchors = node.has_anchors || items[i]->has_anchors;
+      node.has_checks = node.has_checks || items[i]->has_checks;
+      node.has_conditions = node.has_conditions || items[i]->has_conditions;
+      node.has_global = node.has_global || items[i]->has_global;
     }
     node.items = {items, patterns.size()};
   }

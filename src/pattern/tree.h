@@ -19,18 +19,40 @@ namespace portcullis::pattern {
 
 struct Node;
 
+// Says why a part of a pattern is matched.
+enum class Purpose : std::uint8_t {
+  kChecks,
+  kSeeks,    // inside `^( )`, where one fitting item is enough
+  kSelects,  // inside `( )` or `<( )`, which only decide what is checked
+};
+
 struct Entry {
   static constexpr std::uint32_t kUntracked = 0xFFFFFFFFU;
 
   Anchor anchor = Anchor::kNone;
   bool must_exist = false;  // a plain key whose pattern is "*": any value but null
   bool early = false;       // among the plain keys: looked at before the others
-  bool wildcard = false;    // the key stands for the first label or annotation that it matches
+  bool wildcard = false;    // the key stands for the labels or annotations that it matches
+  // True for an `=( )` list that checks the items which its conditions select. If they select none,
+  // the list counts as absent. Any other list without a selected item skips the pattern.
+  bool is_optional_list = false;
   std::uint32_t hash = 0;
   std::uint32_t track = kUntracked;  // number of a key that must be somewhere in the resource
   std::string_view raw;              // with its anchor
   std::string_view key;
   const Node* node = nullptr;
+
+  bool is_condition() const { return anchor == Anchor::kCondition || anchor == Anchor::kGlobal; }
+  // Returns the purpose of this entry's pattern, given that of the map which has the entry.
+  Purpose PurposeInside(Purpose outer) const {
+    if (is_condition()) return Purpose::kSelects;
+    return anchor == Anchor::kExistence && outer == Purpose::kChecks ? Purpose::kSeeks : outer;
+  }
+  // Returns true if every label or annotation that the key matches must fit.
+  bool ChecksAllMatches(Purpose purpose) const {
+    return wildcard && purpose != Purpose::kSelects &&
+           (anchor == Anchor::kNone || anchor == Anchor::kEquality);
+  }
 };
 
 struct Node {
@@ -44,8 +66,11 @@ struct Node {
     kTooDeep,  // nested more than kMaxNesting levels
   };
   Kind kind = Kind::kScalar;
-  bool has_anchors = false;    // at any depth
-  bool has_wildcards = false;  // among the keys of this map
+  bool has_anchors = false;     // at any depth
+  bool has_wildcards = false;   // among the keys of this map
+  bool has_checks = false;      // outside conditions, at any depth
+  bool has_conditions = false;  // `( )`, at any depth
+  bool has_global = false;      // `<( )`, at any depth
   doc::Value pattern;
   ScalarPattern scalar;
   std::span<const Entry> anchored;  // conditions and what else is checked first

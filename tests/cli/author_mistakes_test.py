@@ -166,7 +166,7 @@ class Mistakes(Scenario):
             self.cli("check p.yaml", 2, hint)
 
     def test_autogen_moves_the_name(self) -> None:
-        condition = {"key": "{{ request.object.metadata.namespace }}", "operator": "NotEquals", "value": "tools"}
+        condition = {"key": "{{ request.object.metadata.name }}", "operator": "NotEquals", "value": "tools"}
         policy = classic("p", preconditions={"all": [condition]}, validate={"pattern": {"spec": {"=(hostPID)": False}}})
         condition["key"] = json.loads(self.correction(policy, "of the Pod template").removeprefix("key: "))
         self.clean(policy)

@@ -522,7 +522,8 @@ class Convert(Scenario):
         )
 
     def test_mutations_keep_their_order(self):
-        policy = classic("p", mutate=LABEL)
+        created = {"any": [{"resources": {"kinds": ["Pod"], "operations": ["CREATE"]}}]}
+        policy = classic("p", match=created, mutate=LABEL)
         copy = {
             "patchStrategicMerge": {
                 "spec": {
@@ -763,7 +764,7 @@ class Convert(Scenario):
         )
         self.assertEqual({d["apiVersion"] for d in made}, {"admissionregistration.k8s.io/v1beta1"})
         self.convert(
-            classic("p", "ConfigMap", validate={"pattern": {"metadata": {"labels": {"team-*": "x"}}}}),
+            classic("p", "ConfigMap", validate={"pattern": {"metadata": {"labels": {"(team-*)": "x", "a": "b"}}}}),
             flags="--to native",
             says=["needs Kubernetes 1.35"],
         )
@@ -1232,7 +1233,6 @@ class Convert(Scenario):
             ),
             (config_map(validate=deny(f"{{{{ to_lower({data('a')}) }}}}", "Equals", "x")), "ASCII"),
             (config_map(validate={"pattern": {"data": {"a": "x | y"}}}), "spells out"),
-            (config_map(validate={"pattern": {"metadata": {"labels": {"team-*": "x"}}}}), "wildcard key"),
             (
                 config_map(validate={**NAMED, "message": "{{ request.object.metadata.name | split(@, '-')[1:] }}"}),
                 "in a message",

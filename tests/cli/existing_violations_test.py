@@ -13,7 +13,7 @@ CHECKS = [
     {
         "deny": {
             "conditions": {
-                "all": [{"key": "{{ request.userInfo.username }}", "operator": "NotEquals", "value": "admin"}]
+                "all": [{"key": "{{ request.object.spec.hostPID }}", "operator": "Equals", "value": True}]
             }
         }
     },

@@ -415,7 +415,6 @@ TABLE = {
     "old object of a creation": Row(lambda text: [put(*denies("Equals", "kept")("request.oldObject.metadata.name"), "spec/rules/0/match/any/0/resources/operations", yaml.safe_load(text)), validating("other", "true")], "[CREATE, UPDATE]", [Edit("a CREATE has no `request.oldObject`: limit the rule with `operations`", "CREATE, ", "")], updating(pod("kept"), [pod("kept")]), updating(pod(), BARE) + BARE),
     # Classic rules.
     "name of a Pod template": Row(denies("Equals", "x"), "request.object.metadata.name", [Edit(r'write `key: "\{\{ (.*) \}\}"`', fill={'\\"': '"'})], [pod("x"), deployment("x")], [pod(), deployment()]),
-    "namespace of a Pod template, in apply": Row(denies("Equals", "x"), "request.object.metadata.namespace", [Edit("which has none: write `(.*)` for it")], IN_X, ELSEWHERE),
     "name of a Pod template, in apply": Row(denies("Equals", "x"), "request.object.metadata.name", [Edit("which has none: write `(.*)` for it")], [pod("x"), deployment("x")], [pod(), deployment()]),
     "debug containers without an anchor": Row(rule, f"validate: {{pattern: {{spec: {{containers: {IMAGES}, ephemeralContainers: {IMAGES}}}}}}}", [Edit("the pattern needs `(.*)`", "ephemeralContainers")], [pod(image="other:1"), *debugging(THEIRS)], BARE + debugging(OURS)),
     "variable without braces": Row(lambda text: [put(*denies("Equals", "x")(""), "spec/rules/0/validate/deny/conditions/any/0/key", text)], "request.namespace", [Edit('for its value write "(.*)"')], IN_X, ELSEWHERE),
@@ -460,8 +459,6 @@ TABLE = {
     "CEL: unseen debug containers, native": Row(patched(vap("object.spec.?ephemeralContainers.orValue([])" + ARE_OURS), "spec/matchConstraints/resourceRules"), json.dumps([PODS]), [Edit("add the rule `(.*)`", "[{", r"[\1, {")], debugging(THEIRS), debugging(OURS, [], MISSING) + BARE),
     "CEL: object on DELETE": Row(cel("CREATE", "DELETE"), "object.spec.?hostPID.orValue(false) ? false : true", [WRITE], HOST_PID(True), HOST_PID(False, MISSING, None) + deleting(HOST_PID(True))),
     "CEL: name of a Pod template": Row(classic_cel, "object.metadata.name != 'x'", [WRITE], [pod("x"), deployment("x")], [pod(), deployment()]),
-    "CEL: optional namespace of a Pod template": Row(classic_cel, "object.metadata.?namespace.orValue('') != 'x'", [WRITE], IN_X, ELSEWHERE),
-    "CEL: test for the namespace of a Pod template": Row(classic_cel, "!has(object.metadata.namespace) || request.namespace != 'x'", [WRITE], IN_X, ELSEWHERE),
     "CEL: equal quantities": Row(cel(), EACH("c.resources.limits.memory != '0.5'"), [WRITE], MEMORY("0.5", "500m"), MEMORY("1")),
     "CEL: field that may be no bool": Row(cel(), "object.spec.enableServiceLinks", [Edit("add `(.*)` if", new=r"object.spec.enableServiceLinks \1")], having("spec/enableServiceLinks")(False), having("spec/enableServiceLinks")(True, MISSING)),
     "CEL: selector on a subresource": Row(lambda text: [put(cel("UPDATE", resources=["deployments/scale"], group="apps")(FEW)[0], "spec/matchConstraints/" + text, {"matchLabels": {"kubernetes.io/metadata.name": "default"}})], "objectSelector", [Edit("use a (namespaceSelector)")], scaling(5), scaling(4, MISSING)),

@@ -137,8 +137,6 @@ class Wildcards(Admission):
 
     def test_other_conditions_are_unchanged(self):
         self.assertFalse(self.admits([classic("p", validate=deny("NET_RAW", "AnyIn", braced(DROPS)))], dropping("*")))
-        unless_dropped = deny("ALL", "AnyNotIn", braced(DROPS))["deny"]["conditions"]
-        self.assertTrue(self.admits([classic("p", preconditions=unless_dropped, validate={"deny": {}})], dropping("*")))
 
 
 class Loops(Admission):

@@ -5,6 +5,7 @@
 #include "convert/language/conditions.h"
 
 #include <algorithm>
+#include <tuple>
 
 #include "base/text.h"
 #include "convert/language/text_tests.h"
@@ -17,6 +18,7 @@ namespace portcullis::convert {
 namespace {
 
 using pattern::Operator;
+using policy::kyverno::classic::ConditionReading;
 
 bool IsNumber(const Case& one) { return one.is(Type::kInt) || one.is(Type::kDouble); }
 
@@ -86,31 +88,25 @@ Expr ByDuration(std::string_view op, const Case& a, const Case& b, const Expr& o
   return If(And(x.is_possible, y.is_possible), Binary(op, x.value, y.value), otherwise);
 }
 
-// Returns true if a pattern with wildcards may match a quantity.
-bool CanMatchQuantity(const std::string& pattern) {
-  return pattern.find_first_not_of("*?+-.0123456789eEinumkKMGTP") == std::string::npos;
-}
-
 // Translates the operator Equals for a key that is a string.
-Expr EqualTexts(const Case& key, const Case& value) {
+Expr EqualTexts(const Case& key, const Case& value, pattern::Strictness strict) {
   if (IsNumber(value) || key.shape.is_duration || value.shape.is_duration)
     return ByDuration("==", key, value, Bool(false));
   if (!value.is(Type::kString)) return Bool(false);
-  Expr matches = MatchesWildcard(key.value, value);
-  const Expr same_amount = And(IsQuantity(value), CompareQuantities("==", key.value, value.value));
-  if (value.is_constant() && IsFalse(IsQuantity(value))) {
-    // A key that is a quantity equals nothing but a quantity.
-    const std::string& text = value.value->text;
-    const bool excludes = base::HasWildcard(text) && CanMatchQuantity(text);
-    return ByDuration("==", key, value, And(excludes ? Not(IsQuantity(key)) : Bool(true), matches));
-  }
-  if (value.is_constant()) return ByDuration("==", key, value, And(IsQuantity(key), same_amount));
+  Expr matches =
+      strict.plain_value ? Equal(key.value, value.value) : MatchesWildcard(key.value, value);
+  const Expr are_quantities = And(IsQuantity(key), IsQuantity(value));
+  const Expr same_amount = CompareQuantities("==", key.value, value.value);
+  // A constant quantity has no wildcards, so no other text matches it.
+  if (value.is_constant() && !IsFalse(IsQuantity(value)))
+    return ByDuration("==", key, value, And(are_quantities, same_amount));
+  if (value.is_constant()) return ByDuration("==", key, value, matches);
   if (!key.is_constant() && (key.shape.is_name || value.shape.is_name)) return matches;
-  const Expr by_text = If(IsQuantity(key), same_amount, matches);
+  const Expr by_text = If(are_quantities, same_amount, matches);
   return key.is_constant() ? ByDuration("==", key, value, by_text) : by_text;
 }
 
-Expr Equals(const Case& key, const Case& value) {
+Expr Equals(const Case& key, const Case& value, pattern::Strictness strict) {
   if (value.state != State::kValue) return Bool(false);
   // Most constants equal only themselves, whatever the type of the other side, so a plain `==` is
   // enough.
@@ -129,7 +125,7 @@ Expr Equals(const Case& key, const Case& value) {
       return may_be_same ? Equal(k.value, value.value) : Bool(false);
     }
     return Where(ByType(value, {Type::kString, Type::kInt}), [&](const Case& v) {
-      if (k.is(Type::kString)) return EqualTexts(k, v);
+      if (k.is(Type::kString)) return EqualTexts(k, v, strict);
       if (!v.is(Type::kString) && !IsNumber(v)) return Bool(false);
       const Reading number = AsNumber(v);
       return And(number.is_possible, CompareNumbers("==", k.value, number.value));
@@ -168,11 +164,53 @@ Expr Ordered(std::string_view op, const Case& key, const Case& value, bool only_
   return ByDuration(op, key, value, out);
 }
 
+// Returns CEL that is true if the request's side of a comparison is a text that cannot be compared
+// with the constant duration or size on the other side.
+Expr EscapesLimit(const ConditionReading& reading, const Case& key, const Case& value,
+                  bool only_durations) {
+  if (reading.limited == ConditionReading::Side::kNone) return Bool(false);
+  const auto [text, limit] =
+      reading.limited == ConditionReading::Side::kKey ? std::tie(key, value) : std::tie(value, key);
+  if (!text.is(Type::kString) || text.shape.is_duration) return Bool(false);
+  Exprs empty_texts;
+  for (const std::string& one : reading.empty_texts) empty_texts.push_back(Text(one));
+  const Expr are_durations = And(AsDuration(limit, true).is_possible, IsDurationText(text.value));
+  const Expr are_sizes = only_durations ? Bool(false) : And(IsQuantity(limit), IsQuantity(text));
+  return Not(Or({are_durations, are_sizes, In(text.value, List(empty_texts))}));
+}
+
+// Returns CEL for the items of a list that was parsed from JSON or YAML, each as a string. Parsed
+// numbers are doubles, which `string` would print as 1e+06.
+Expr ParsedTexts(const Expr& list) {
+  const Expr item = NewLocal("v");
+  return Loop("map", list, item,
+              If(HasType(item, Type::kDouble), Call("json.marshal", {item}), ToText(item)));
+}
+
+// Returns a list of strings if `list` has parsed items of any type, and otherwise `list` itself.
+Case WithParsedTexts(const Case& list) {
+  const auto parses = [](const Expr& e) {
+    return Is(e, Op::kCall, "json.unmarshal") || Is(e, Op::kCall, "yaml.parse");
+  };
+  if (!list.is(Type::kList) || !ItemOf(list).is(Type::kAny) || !Contains(list.value, parses))
+    return list;
+  return Always(ParsedTexts(list.value), Shape::OfList(Shape::Of(Type::kString)))[0];
+}
+
+// Returns CEL for the items of the JSON list of scalars in `text`. Any other text gives
+// `otherwise`.
+Expr JsonMembers(const Expr& text, const Expr& otherwise) {
+  constexpr std::string_view kList =
+      R"re(^\s*\[(\s*("([^"\\]|\\.)*"|-?[0-9][-+.0-9eE]*|true|false)\s*,?)*\s*\]\s*$)re";
+  return If(Test(text, "matches", Text(kList)), ParsedTexts(Call("json.unmarshal", {text})),
+            otherwise);
+}
+
 // Translates the set operators of conditions, such as In, AnyIn and AllNotIn.
 class Membership {
  public:
-  Membership(Operator op, pattern::PlainSides plain, Job& job)
-      : op_(op), plain_(plain), job_(job) {}
+  Membership(Operator op, pattern::Strictness strict, Job& job)
+      : op_(op), strict_(strict), job_(job) {}
 
   Expr Translate(const Case& key, const Case& value) const {
     if (key.is(Type::kMap) || value.state != State::kValue) return Bool(false);
@@ -187,11 +225,12 @@ class Membership {
     return Where(ByType(value, {Type::kString}), [&](Case members) {
       // A value of unknown type that is not a string is assumed to be a list.
       if (members.is(Type::kAny) && !members.shape.is_json) members.shape.type = Type::kList;
+      if (!IsDeprecated()) members = WithParsedTexts(members);
       // AsSet has already split off lists and maps, so schemaless JSON is a scalar here.
       if (key.is_any_json()) return OfScalar(key, members);
       // When compared with a list, a single key behaves like a list with one item.
-      if (key.is(Type::kAny) && !key.shape.is_scalar && members.is(Type::kList) && !IsStrict())
-        return OfList(Always(AsList(key), Shape::Of(Type::kList))[0], members);
+      if (key.is(Type::kAny) && !key.shape.is_scalar && members.is(Type::kList) && !IsDeprecated())
+        return OfList(WithParsedTexts(Always(AsList(key), Shape::Of(Type::kList))[0]), members);
       if (key.shape.is_scalar) return OfScalar(key, members);
       return Where(ByType(key, {Type::kList}), [&](const Case& one) {
         return one.is(Type::kList) ? OfList(one, members) : OfScalar(one, members);
@@ -202,11 +241,11 @@ class Membership {
  private:
   using Finder = std::function<Expr(const Case& key)>;
 
-  bool IsStrict() const { return op_ == Operator::kIn || op_ == Operator::kNotIn; }
-  bool IsNegated() const { return op_ >= Operator::kNotIn; }
+  bool IsDeprecated() const { return op_ == Operator::kIn || op_ == Operator::kNotIn; }
+  bool IsNegated() const { return pattern::IsNegated(op_); }
 
   // Returns true if wildcards in `item` take effect. `item` is `owner` itself, or an item of that
-  // list, and its side is not one of `plain_`. Under AnyIn, the verb "*" counts as being in
+  // list, and its side is not plain in `strict_`. Under AnyIn, the verb "*" counts as being in
   // ["delete"].
   bool IsPattern(const Case& item, const Case& owner) const {
     const auto has_wildcard = [](const Expr& e) {
@@ -227,9 +266,9 @@ class Membership {
       const Case item = ItemOf(list);
       const Expr same = Equal(TextOf(item), text);
       const Expr fits_item =
-          !plain_.value && IsPattern(item, list) ? MatchesWildcard(text, item) : same;
+          !strict_.plain_value && IsPattern(item, list) ? MatchesWildcard(text, item) : same;
       const Expr fits_key =
-          !plain_.key && IsPattern(key, key) ? MatchesWildcard(TextOf(item), key) : same;
+          !strict_.plain_key && IsPattern(key, key) ? MatchesWildcard(TextOf(item), key) : same;
       return Loop("exists", list.value, item.value, Or(fits_item, fits_key));
     }
     std::vector<std::string> texts;
@@ -242,7 +281,7 @@ class Membership {
           return item->op == Op::kInt;
         }))
       return In(key.value, list.value);
-    if (plain_.key || key.shape.is_plain || IsNumber(key) || key.is(Type::kBool) ||
+    if (strict_.plain_key || key.shape.is_plain || IsNumber(key) || key.is(Type::kBool) ||
         !IsPattern(key, key))
       return MatchesAnyWildcard(text, texts);
     std::erase_if(texts, [](const std::string& one) { return !base::HasWildcard(one); });
@@ -258,24 +297,23 @@ class Membership {
         return is_exact ? In(TextOf(key), list.value) : HasAlike(list, key);
       };
     };
-    const Expr itself = IsStrict() ? List({}) : List({value.value});
+    const Expr itself = IsDeprecated() ? List({}) : List({value.value});
     if (!value.is_constant()) {
       Shape shape = Shape::OfList(value.shape);
-      if (value.shape.is_plain) return IsStrict() ? nullptr : among(Always(itself, shape)[0]);
-      const Expr list =
-          If(Test(value.value, "matches", Text(R"re(^\s*\[(\s*"([^"\\]|\\.)*"\s*,?)*\s*\]\s*$)re")),
-             Call("json.unmarshal", {value.value}), itself);
-      return among(Always(list, shape)[0]);
+      if (value.shape.is_plain) return IsDeprecated() ? nullptr : among(Always(itself, shape)[0]);
+      return among(Always(JsonMembers(value.value, itself), shape)[0]);
     }
     const std::string text = value.value->text;
-    if (!IsStrict() && pattern::Term::Of(text).relation == pattern::Relation::kInside)
+    if (!IsDeprecated() && pattern::Term::Of(text).relation == pattern::Relation::kInside)
       return [text](const Case& key) { return FitsTerm(key, text); };
     const auto parsed = json::Parse(job_.arena().CopyString(text), job_.arena());
     if (!parsed.ok() || (!parsed->is_list() && !parsed->is_map()))
-      return IsStrict() ? nullptr : among(Always(itself)[0]);
-    const bool has_strings =
-        parsed->is_list() && std::ranges::all_of(parsed->as_list(), &doc::Value::is_string);
-    return has_strings ? among(Always(Literal(*parsed))[0]) : nullptr;
+      return IsDeprecated() ? nullptr : among(Always(itself)[0]);
+    if (!pattern::IsListOfScalars(*parsed)) return nullptr;
+    Exprs texts;
+    for (const doc::Value& item : parsed->as_list())
+      texts.push_back(Text(pattern::PrintValue(item)));
+    return among(Always(List(texts))[0]);
   }
 
   Expr OfScalar(const Case& key, const Case& value) const {
@@ -285,7 +323,7 @@ class Membership {
     if (value.is(Type::kList)) return signed_as_asked(HasAlike(value, key));
     if (!value.is(Type::kString)) return Bool(false);
     const Expr matches =
-        plain_.value ? Equal(TextOf(key), value.value) : MatchesWildcard(TextOf(key), value);
+        strict_.plain_value ? Equal(TextOf(key), value.value) : MatchesWildcard(TextOf(key), value);
     const Finder has = MembersOfText(value, true);
     if (!has) return And(matches, Bool(!IsNegated()));
     return signed_as_asked(Or(matches, has(key)));
@@ -295,17 +333,17 @@ class Membership {
     const Case key = ItemOf(keys);
     Finder has;
     if (value.is(Type::kString)) {
-      has = MembersOfText(value, IsStrict());
+      has = MembersOfText(value, IsDeprecated());
     } else if (value.is(Type::kList)) {
       has = [&](const Case& one) {
-        return IsStrict() ? In(one.value, value.value) : HasAlike(value, one);
+        return IsDeprecated() ? In(one.value, value.value) : HasAlike(value, one);
       };
     } else if (!value.is(Type::kMap) && (op_ == Operator::kAnyIn || op_ == Operator::kAnyNotIn)) {
       has = [&](const Case& one) {
         return HasAlike(Always(List({value.value}), Shape::OfList(value.shape))[0], one);
       };
     }
-    if (IsStrict()) {
+    if (IsDeprecated()) {
       if (key.is(Type::kAny) && !keys.is_constant()) {
         const Case texts = Always(keys.value, Shape::OfList(Shape::Of(Type::kString)))[0];
         return And(Loop("all", keys.value, key.value, HasType(key.value, Type::kString)),
@@ -334,22 +372,22 @@ class Membership {
   }
 
   Operator op_;
-  pattern::PlainSides plain_;
+  pattern::Strictness strict_;
   Job& job_;
 };
 
 // Returns CEL that is true if the condition `key op value` holds.
-Expr Holds(Operator op, const Case& key, const Case& value, pattern::PlainSides plain, Job& job) {
+Expr Holds(Operator op, const Case& key, const Case& value, const ConditionReading& reading,
+           Job& job) {
   if (key.state != State::kValue || op == Operator::kNever) return Bool(false);
   if (key.is_constant() && (value.is_constant() || value.state == State::kNull)) {
     const doc::Value other =
         value.is_constant() ? *ConstantOf(value.value, job.arena()) : doc::Value();
-    return Bool(
-        pattern::Compare(op, *ConstantOf(key.value, job.arena()), other, job.arena(), plain));
+    return Bool(reading.Holds(op, *ConstantOf(key.value, job.arena()), other, job.arena()));
   }
   if (key.is(Type::kBool) && value.is_constant()) {
-    return If(Equal(key.value, Bool(true)), Holds(op, Always(Bool(true))[0], value, plain, job),
-              Holds(op, Always(Bool(false))[0], value, plain, job));
+    return If(Equal(key.value, Bool(true)), Holds(op, Always(Bool(true))[0], value, reading, job),
+              Holds(op, Always(Bool(false))[0], value, reading, job));
   }
   const auto is_any_text = [](const Case& one) {
     return (one.is(Type::kString) || one.is(Type::kAny)) && !one.is_constant() &&
@@ -358,15 +396,24 @@ Expr Holds(Operator op, const Case& key, const Case& value, pattern::PlainSides 
   const bool equates = op == Operator::kEquals || op == Operator::kNotEquals;
   if (op < Operator::kGreaterThan && is_any_text(value) && (!equates || is_any_text(key)))
     job.Differs(difference::kComputedTexts);
-  if (op == Operator::kEquals) return Equals(key, value);
-  if (op == Operator::kNotEquals) return Not(Equals(key, value));
-  if (op < Operator::kGreaterThan) return Membership(op, plain, job).Translate(key, value);
+  if (op == Operator::kEquals) return Equals(key, value, reading.strict);
+  if (op == Operator::kNotEquals) return Not(Equals(key, value, reading.strict));
+  if (pattern::IsSetOperator(op)) {
+    const bool is_empty = value.state == State::kNull
+                              ? reading.null_is_empty
+                              : reading.strict.unreadable_is_empty && value.is(Type::kMap);
+    return Membership(op, reading.strict, job)
+        .Translate(key, is_empty ? Always(List({}))[0] : value);
+  }
   constexpr std::string_view kOrders[] = {">", ">=", "<", "<="};
   const auto number =
       static_cast<std::size_t>(op) - static_cast<std::size_t>(Operator::kGreaterThan);
   return Where(ByType(key, {Type::kString, Type::kInt, Type::kDouble}), [&](const Case& k) {
-    return Where(ByType(value, {Type::kString, Type::kInt, Type::kDouble}),
-                 [&](const Case& v) { return Ordered(kOrders[number % 4], k, v, number >= 4); });
+    return Where(ByType(value, {Type::kString, Type::kInt, Type::kDouble}), [&](const Case& v) {
+      const bool only_durations = pattern::OrdersOnlyDurations(op);
+      return Or(EscapesLimit(reading, k, v, only_durations),
+                Ordered(kOrders[number % 4], k, v, only_durations));
+    });
   });
 }
 
@@ -431,17 +478,17 @@ Verdict TranslateCondition(const doc::Value& condition, const Scope& scope) {
   const auto side = [&](std::string_view name) {
     const doc::Value* written = condition.Find(name);
     const Cases filled = written == nullptr ? Always(State::kNull) : scope.Fill(*written);
-    const bool is_set = *op >= Operator::kIn && *op < Operator::kGreaterThan;
+    const bool is_set = pattern::IsSetOperator(*op);
     return is_set ? AsSet(filled, scope.job()) : filled;
   };
   const Cases key = side("key");
   const Cases value = side("value");
   if (scope.job().refusal()) return {};
-  const pattern::PlainSides plain = scope.PlainSidesOf(condition);
+  const ConditionReading reading = scope.reader().Read(condition);
   return {Where(key,
                 [&](const Case& k) {
-                  return Where(value,
-                               [&](const Case& v) { return Holds(*op, k, v, plain, scope.job()); });
+                  return Where(
+                      value, [&](const Case& v) { return Holds(*op, k, v, reading, scope.job()); });
                 }),
           Simplify(Or(WhenUnusable(key), WhenUnusable(value)))};
 }

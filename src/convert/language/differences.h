@@ -14,7 +14,6 @@ inline constexpr std::string_view kLookups = "convert-lookups";
 inline constexpr std::string_view kComputedTexts = "convert-computed-texts";
 inline constexpr std::string_view kLetterCase = "convert-letter-case";
 inline constexpr std::string_view kSpelledPattern = "convert-spelled-pattern";
-inline constexpr std::string_view kWildcardKey = "convert-wildcard-key";
 inline constexpr std::string_view kMessages = "convert-messages";
 inline constexpr std::string_view kScaleDown = "convert-scale-down";
 inline constexpr std::string_view kPodReleases = "convert-pod-releases";

@@ -24,6 +24,7 @@ namespace {
 using doc::Value;
 using pattern::Anchor;
 using pattern::Entry;
+using pattern::Purpose;
 using PatternNode = pattern::Node;
 
 // Splits a pattern such as `a & b | c` into its alternatives, and each of those into its terms. A
@@ -83,8 +84,10 @@ class PatternTranslator {
  private:
   // Matches the pattern under an anchor that only needs to know whether the value passes. Negation
   // anchors always count here.
-  PatternOutcome MatchUnderAnchor(const PatternNode& node, const Cases& value) const {
+  PatternOutcome MatchUnderAnchor(const Entry& entry, const PatternNode& node,
+                                  const Cases& value) const {
     PatternTranslator inner = *this;
+    inner.purpose_ = entry.PurposeInside(purpose_);
     inner.ignores_negations_ = false;
     return inner.Match(node, value);
   }
@@ -121,8 +124,8 @@ class PatternTranslator {
             Bool(false), Loop("exists", list.value, item.value, each.misses_key)};
   }
 
-  // Returns the member of `map` that a pattern's key refers to. A key with wildcards refers to the
-  // first matching key in sorted order.
+  // Returns the member of `map` that a pattern's key refers to. In a condition, a key with
+  // wildcards refers to the first matching key in sorted order.
   Cases MemberFor(const Entry& entry, const Case& map) {
     if (HasVariables(Value::String(entry.key))) {
       const Job::Quote quote(job_, entry.key);
@@ -134,7 +137,6 @@ class PatternTranslator {
       });
     }
     if (!entry.wildcard) return Member(map, Text(entry.key));
-    job_.Differs(difference::kWildcardKey);
     const Expr key = NewLocal("k", Type::kString);
     const Expr matches = MatchesWildcard(key, entry.key);
     const Expr keys = Method(Loop("filter", map.value, key, matches), "sort", {}, Type::kList);
@@ -145,21 +147,38 @@ class PatternTranslator {
   }
 
   // Translates an existence anchor: each of its patterns must match at least one item of the list.
-  Expr HasItems(const PatternNode& node, const Case& list, Expr& misses_key) {
+  Expr HasItems(const Entry& entry, const Case& list, Expr& misses_key) {
+    const PatternNode& node = *entry.node;
     if (!node.pattern.is_list() || (!list.is(Type::kList) && !list.is(Type::kAny)))
       return Bool(false);
     Exprs found;
     for (const PatternNode* wanted : node.items) {
       if (wanted->kind != PatternNode::Kind::kMap) return Bool(false);
       const Case item = ItemOf(list);
-      const PatternOutcome each = MatchUnderAnchor(*wanted, {item});
+      const PatternOutcome each = MatchUnderAnchor(entry, *wanted, {item});
       found.push_back(Loop("exists", list.value, item.value, each.Passes()));
       misses_key = Or(misses_key, Loop("exists", list.value, item.value, each.misses_key));
     }
     return And(found);
   }
 
+  // Returns CEL that is true if a label or annotation fails the entry, whose key has wildcards. A
+  // key without an anchor also needs one that it matches.
+  Expr SomeMatchFails(const Entry& entry, const Case& map) {
+    const Expr key = NewLocal("k", Type::kString);
+    const Expr matches = MatchesWildcard(key, entry.key);
+    const Shape shape = map.shape.Item();
+    const Cases value = Always(Select(map.value, key, false, shape.type), shape);
+    const Expr absence_fails =
+        entry.must_exist ? Bool(true) : Match(*entry.node, Always(State::kMissing)).fails;
+    return Or(Loop("exists", map.value, key, And(matches, Match(*entry.node, value).fails)),
+              And({Bool(entry.anchor == Anchor::kNone), absence_fails,
+                   Not(Loop("exists", map.value, key, matches))}));
+  }
+
   PatternOutcome MatchEntry(const Entry& entry, const Case& map) {
+    if (entry.ChecksAllMatches(purpose_) && !HasVariables(Value::String(entry.key)))
+      return {SomeMatchFails(entry, map)};
     const Cases member = MemberFor(entry, map);
     const Expr is_there = Not(WhenUnusable(member));
     if (entry.track == missing_key_ && !IsTrue(is_there))
@@ -168,14 +187,14 @@ class PatternTranslator {
     if (entry.anchor == Anchor::kNegation) return {ignores_negations_ ? Bool(false) : is_there};
     if (entry.anchor == Anchor::kExistence) {
       PatternOutcome out;
-      out.fails = Where(member, [&](const Case& list) {
-        return Not(HasItems(*entry.node, list, out.misses_key));
-      });
+      out.fails = Where(
+          member, [&](const Case& list) { return Not(HasItems(entry, list, out.misses_key)); });
       return out;
     }
-    const bool asks = entry.anchor == Anchor::kCondition || entry.anchor == Anchor::kGlobal;
-    PatternOutcome inner =
-        asks ? MatchUnderAnchor(*entry.node, member) : Match(*entry.node, member);
+    PatternOutcome inner = entry.is_condition() ? MatchUnderAnchor(entry, *entry.node, member)
+                                                : Match(*entry.node, member);
+    if (entry.is_optional_list && purpose_ == Purpose::kChecks)
+      inner = {.fails = inner.fails, .misses_key = And(Not(inner.skips), inner.misses_key)};
     switch (entry.anchor) {
       case Anchor::kEquality:
         return {And(is_there, inner.fails), And(is_there, inner.skips),
@@ -362,6 +381,7 @@ class PatternTranslator {
   Job& job_;
   const std::optional<std::uint32_t> missing_key_;
   bool ignores_negations_;
+  Purpose purpose_ = Purpose::kChecks;
 };
 
 // Returns true if `part` has a `$( )` reference, even an escaped one. A shell script's `$(cat

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <utility>
 
 #include "convert/language/functions.h"
 #include "convert/language/scope.h"
@@ -274,13 +275,50 @@ class QueryTranslator {
     const Expr values = Same(body, item.value) ? kept : Loop("map", kept, item.value, body);
     Shape shape = ShapeOf(result);
     shape.items = nullptr;
-    return FailingWith(
-        result, [&](const Expr& fails) { return Loop("exists", list.value, item.value, fails); },
-        Always(values, Shape::OfList(shape)));
+    const auto for_some = [&](const Expr& fails) {
+      return Loop("exists", list.value, item.value, fails);
+    };
+    const Cases all = Always(values, Shape::OfList(shape));
+    const Expr has_error = for_some(When(result, State::kError));
+    if (!is_forgiving_ || IsFalse(has_error)) return FailingWith(result, for_some, all);
+    if (finds_drops_) return Choose(has_error, Always(State::kFatal), all);
+    ++dropping_projections_;
+    return Choose(for_some(When(result, State::kFatal)), Always(State::kFatal),
+                  Choose(And(has_error, Not(for_some(is_kept))), Always(State::kError), all));
+  }
+
+  // Translates the first child of `node`, for an operator that takes an error for null.
+  Cases Forgiven(const JmesNode& node, const Case& current) {
+    const bool was_forgiving = std::exchange(is_forgiving_, true);
+    Cases out = OrNull(Part(node, 0, current), true);
+    is_forgiving_ = was_forgiving;
+    return out;
+  }
+
+  // Translates `[]`, a filter or another projection. A list that is empty after an item has been
+  // dropped is null.
+  Cases Items(const JmesNode& node, const Case& current) {
+    const auto translate = [&] {
+      return node.kind == Kind::kFlatten
+                 ? Then(NullUnless(Type::kList, Forgiven(node, current)), Flattened)
+                 : Projection(node, current);
+    };
+    const std::size_t dropping_before = dropping_projections_;
+    Cases list = translate();
+    if (dropping_projections_ == dropping_before) return list;
+    finds_drops_ = true;
+    const Expr has_dropped = When(translate(), State::kFatal);
+    finds_drops_ = false;
+    return Then(list, [&](const Case& one) {
+      if (one.state != State::kValue) return Itself(one);
+      return Choose(And(has_dropped, Equal(Size(one.value), Int(0))), Always(State::kNull),
+                    Itself(one));
+    });
   }
 
   Cases Projection(const JmesNode& node, const Case& current) {
-    Cases from = OrNull(Part(node, 0, current), node.kind != Kind::kProjection);
+    Cases from =
+        node.kind == Kind::kProjection ? OrNull(Part(node, 0, current)) : Forgiven(node, current);
     if (node.kind == Kind::kValueProjection) {
       from = Then(NullUnless(Type::kMap, from), [](const Case& map) {
         return map.is(Type::kMap) || map.is(Type::kAny) ? ValuesOf(map) : Always(State::kNull);
@@ -323,11 +361,10 @@ class QueryTranslator {
       case Kind::kIndex:
         return IndexOf(current, Int(node.index));
       case Kind::kFlatten:
-        return Then(NullUnless(Type::kList, OrNull(part(0), true)), Flattened);
       case Kind::kProjection:
       case Kind::kFilterProjection:
       case Kind::kValueProjection:
-        return Projection(node, current);
+        return Items(node, current);
       case Kind::kMultiSelectList:
       case Kind::kMultiSelectHash:
         return MultiSelect(node, current);
@@ -355,6 +392,9 @@ class QueryTranslator {
   const Scope& scope_;
   bool in_braces_;
   std::vector<Cases> holes_;
+  bool is_forgiving_ = false;  // True inside Forgiven, where an error drops only its own item.
+  bool finds_drops_ = false;   // If true, a dropped item is fatal, which shows when one occurs.
+  std::size_t dropping_projections_ = 0;  // The number of translated projections that may drop one.
 };
 
 // Translates each piece of a string separately. A piece is literal text or one `{{ }}`.

@@ -141,14 +141,10 @@ Scope Scope::WithRequest(Request request) const {
   return out;
 }
 
-Scope Scope::ForDeny(const policy::kyverno::classic::TextOrigins& origins) const {
+Scope Scope::WithReader(ConditionReader reader) const {
   Scope out = *this;
-  out.origins_ = &origins;
+  out.reader_ = std::make_shared<const ConditionReader>(std::move(reader));
   return out;
-}
-
-pattern::PlainSides Scope::PlainSidesOf(const doc::Value& condition) const {
-  return origins_ == nullptr ? pattern::PlainSides() : origins_->PlainSidesOf(condition);
 }
 
 Scope Scope::WithPredicate(const Expr& map) const {

@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -14,10 +15,12 @@
 #include "base/error.h"
 #include "convert/language/cases.h"
 #include "convert/language/differences.h"
-#include "policy/kyverno/classic/text_origins.h"
+#include "policy/kyverno/classic/condition_reading.h"
 #include "schema/schema.h"
 
 namespace portcullis::convert {
+
+using policy::kyverno::classic::ConditionReader;
 
 // The state of one policy's conversion. To *decline* a policy is to leave it unconverted. A Job
 // remembers the first reason for that, so callers need no error handling: the translation goes on,
@@ -119,6 +122,7 @@ class Scope {
 
   Job& job() const { return *job_; }
   const Request& request() const { return request_; }
+  const ConditionReader& reader() const { return *reader_; }
 
   Scope With(const std::string& name, const Cases& value) const;
   // Returns a scope with the same variables but another request, such as one whose object has been
@@ -128,10 +132,8 @@ class Scope {
   Scope WithElement(const Case& element, const Expr& index) const;
   // Adds the `context` of a rule, loop or target. An entry is translated when it is first used.
   Scope WithContext(const doc::Value& owner) const;
-  // Returns the scope for the conditions of a `deny`, in which the request's wildcards may be plain
-  // text.
-  Scope ForDeny(const policy::kyverno::classic::TextOrigins& origins) const;
-  pattern::PlainSides PlainSidesOf(const doc::Value& condition) const;
+  // Sets how the conditions in this scope read their keys and values.
+  Scope WithReader(ConditionReader reader) const;
   // Adds the members of an attestation's predicate, which hide other variables of the same names.
   Scope WithPredicate(const Expr& map) const;
 
@@ -154,7 +156,7 @@ class Scope {
   std::map<std::string, std::function<Cases()>> names_;
   Expr predicate_;
   int loops_ = 0;
-  const policy::kyverno::classic::TextOrigins* origins_ = nullptr;  // It is borrowed.
+  std::shared_ptr<const ConditionReader> reader_ = std::make_shared<const ConditionReader>();
 };
 
 bool HasVariables(const doc::Value& value);

@@ -65,7 +65,9 @@ Expr MeetsConditions(const doc::Value& attestation, const doc::Value& entry, con
   if (doc::Items(attestation, "conditions").empty()) return Bool(true);
   Job& job = scope.job();
   const Expr predicate = NewLocal("predicate");
-  const Scope inner = WithImageVariables(scope, entry, subject[0]).WithPredicate(predicate);
+  const Scope inner = WithImageVariables(scope, entry, subject[0])
+                          .WithPredicate(predicate)
+                          .WithReader(scope.reader().InAttestation());
   Expr holds = TranslateConditions(attestation, "conditions", inner).holds;
   const Job::Place place(job, "conditions");
   // Every variable in the conditions must have a value, even one that does not affect the result.

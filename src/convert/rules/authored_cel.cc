@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "cel/syntax/key_selection.h"
 #include "cel/syntax/parser.h"
 
 namespace portcullis::convert {
@@ -95,10 +96,12 @@ std::string WithReferencesChanged(const std::string& expression,
   cel::Ast ast;
   cel::Issues issues;
   if (!cel::Parse(expression, {.two_variable_macros = true}, ast, issues)) return expression;
-  std::map<cel::ExprId, std::string_view> fields;
+  std::map<cel::ExprId, cel::ExprId> fields;  // by their operands
+  std::map<cel::ExprId, std::string_view> keys;
   for (cel::ExprId id = 1; id < ast.size(); ++id) {
-    if (const cel::Expr& e = ast.node(id); e.kind == cel::ExprKind::kSelect)
-      fields[e.target] = e.name;
+    if (const cel::Expr& e = ast.node(id); e.kind == cel::ExprKind::kSelect) fields[e.target] = id;
+    if (const auto selection = cel::KeySelectionOf(ast, ast.node(id)))
+      keys[selection->operand] = selection->key;
   }
   std::map<std::uint32_t, cel::ExprId, std::greater<>> names;  // from the end of the text
   for (cel::ExprId id = 1; id < ast.size(); ++id) {
@@ -108,8 +111,9 @@ std::string WithReferencesChanged(const std::string& expression,
   std::string out = expression;
   for (const auto& [begin, id] : names) {
     const cel::Expr& name = ast.node(id);
-    const std::string_view field = fields[id];
-    Reference reference{std::string(name.name), std::string(field)};
+    const cel::ExprId select = fields[id];
+    const std::string_view field = select == cel::kNoExpr ? "" : ast.node(select).name;
+    Reference reference{std::string(name.name), std::string(field), std::string(keys[select])};
     change(reference);
     if (reference.field != field)
       out.replace(out.find(field, name.end), field.size(), reference.field);

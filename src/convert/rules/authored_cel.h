@@ -23,6 +23,8 @@ std::string WithGuards(const std::string& expression, const std::set<std::string
 struct Reference {
   std::string name;
   std::string field;  // empty if no field is selected, or only with `.?`
+  // The constant key that is selected from that field, in any way. Changing it has no effect.
+  std::string key = {};
 };
 
 // Returns `expression` after letting `change` edit each Reference in it. All other text stays as

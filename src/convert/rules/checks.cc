@@ -18,7 +18,6 @@ namespace portcullis::convert {
 namespace {
 
 using doc::Value;
-using policy::kyverno::classic::TextOrigins;
 
 // Translates a message into CEL that joins its text with the value of each `{{ }}`, printed as a
 // string by Spliced(). Returns null if that is not possible. The policy is still converted then,
@@ -89,7 +88,7 @@ Check PatternCheck(const model::Check& owner, const Cases& subject, const Scope&
 }
 
 std::vector<Check> ChecksOn(const model::Check& owner, const Cases& subject, std::string_view text,
-                            const Scope& scope, const TextOrigins& origins);
+                            const Scope& scope);
 
 // Returns CEL that is true if a loop meets a failing element before one with an error. Returns null
 // if no element can have an error.
@@ -109,8 +108,7 @@ Expr EndsAtFailure(const Case& list, const Case& item, const Expr& applies,
 
 // Translates one entry of `foreach`. `text` is the rule's message.
 std::vector<Check> LoopChecks(const model::Check& owner, const Cases& subject,
-                              std::string_view text, const Scope& outer,
-                              const TextOrigins& origins) {
+                              std::string_view text, const Scope& outer) {
   const Value& loop = owner.value;
   const Cases value = outer.Query(loop.StringAt("list"));
   if (HasVariables(doc::FieldAt(loop, "list")))
@@ -119,14 +117,14 @@ std::vector<Check> LoopChecks(const model::Check& owner, const Cases& subject,
   for (const Case& list : ListOf(value)) {
     if (Same(list.value, List({}))) continue;
     const Case item = ItemOf(list);
-    const Scope scope = outer.WithElement(item, nullptr).WithContext(loop);
+    const Scope scope =
+        outer.WithElement(item, nullptr).WithContext(loop).WithReader(outer.reader().InLoop(loop));
     const Expr applies = TranslateConditions(loop, "preconditions", scope).holds;
     const bool is_scoped = BoolAt(loop, "elementScope", item.is(Type::kMap) || item.is(Type::kAny));
     if (is_scoped && !item.is(Type::kMap) && !item.is(Type::kAny))
       outer.job().Decline("elementScope is set for elements that are not maps",
                           "remove elementScope");
-    std::vector<Check> checks = ChecksOn(owner, is_scoped ? Cases{item} : subject, text, scope,
-                                         origins.WithElement(loop).WithContext(loop));
+    std::vector<Check> checks = ChecksOn(owner, is_scoped ? Cases{item} : subject, text, scope);
     const Expr fails_first = EndsAtFailure(list, item, applies, checks);
     for (Check& check : checks) {
       check.fails_first = fails_first;
@@ -152,12 +150,11 @@ std::vector<Check> LoopChecks(const model::Check& owner, const Cases& subject,
 }
 
 std::vector<Check> ChecksOn(const model::Check& owner, const Cases& subject, std::string_view text,
-                            const Scope& scope, const TextOrigins& origins) {
+                            const Scope& scope) {
   Check check;
   if (owner.deny) {
     const Job::Place place(scope.job(), "deny");
-    const Verdict verdict =
-        TranslateConditions(owner.deny.value, "conditions", scope.ForDeny(origins));
+    const Verdict verdict = TranslateConditions(owner.deny.value, "conditions", scope);
     check = {verdict.holds, verdict.error, DenialMessage(owner.deny.value, text, scope), {}};
   } else if (owner.is_pattern()) {
     check = PatternCheck(owner, subject, scope);
@@ -168,8 +165,7 @@ std::vector<Check> ChecksOn(const model::Check& owner, const Cases& subject, std
     std::vector<Check> out;
     for (const model::Check& loop : owner.loops) {
       const Job::Place place(scope.job(), loop.name());
-      for (Check& one : LoopChecks(loop, subject, text, scope, origins))
-        out.push_back(std::move(one));
+      for (Check& one : LoopChecks(loop, subject, text, scope)) out.push_back(std::move(one));
     }
     return out;
   }
@@ -198,8 +194,8 @@ std::vector<Check> ChecksOf(const model::Rule& rule, const Scope& scope) {
   const Job::Place place(scope.job(), "validate");
   std::vector<Check> out;
   // Consecutive checks with the same message are merged into one validation.
-  for (Check& check : ChecksOn(validate, scope.request().object, validate.value.StringAt("message"),
-                               scope, TextOrigins().WithContext(rule.written))) {
+  for (Check& check :
+       ChecksOn(validate, scope.request().object, validate.value.StringAt("message"), scope)) {
     Check* last = out.empty() ? nullptr : &out.back();
     if (last != nullptr && last->text == check.text &&
         (last->message == nullptr

@@ -94,7 +94,8 @@ Value ConditionsFor(const Value& spec, const Expr& is_named, Rule rule, const So
           : Equal(Select(Name("request"), "namespace", false, Type::kString), Text(source.ns));
   const Expr matches = Simplify(
       And({is_own, is_named, InBlock(MapAt(spec, "match"), rule.selection, reading, job)}));
-  const Verdict verdict = TranslateConditions(spec, "conditions", scope);
+  const Verdict verdict =
+      TranslateConditions(spec, "conditions", scope.WithReader(ConditionReader::OfException()));
   if (IsFalse(Tidy(matches))) return {};
   if (rule.decoded.type == model::RuleType::kMutateExisting)
     job.Decline(

@@ -233,6 +233,18 @@ Expr AsGuard(const Verdict& preconditions) {
   return FailingIf(preconditions.error, preconditions.holds);
 }
 
+// Returns CEL that is true if a rule that reads the namespace must leave a controller alone,
+// because the update does not change its Pod template
+// (autogen::GeneratedRule::Effect::kMutatesChanges).
+Expr KeepsControllerTemplate(const Rule& rule, const Scope& scope) {
+  if (!rule.reads_namespace || !rule.selection.Has("UPDATE")) return Bool(false);
+  const Request& request = scope.request();
+  const Expr is_pod = Equal(Select(Select(Name("request"), "kind"), "kind"), Text("Pod"));
+  return And(
+      {Equal(request.operation, Text("UPDATE")), Not(is_pod),
+       Equal(PodOf(Name("object"), "pod", request.stage), PodOf(Name("oldObject"), "oldPod"))});
+}
+
 // Returns the union of what the rules select. Declines the policy unless they all handle Pod
 // controllers in the same way.
 Selection JointSelection(const std::vector<Rule>& rules, Job& job) {
@@ -325,7 +337,7 @@ void ConvertMutate(const std::vector<Rule>& written, const Source& source, Job& 
     const Applicability when =
         ApplicabilityOf(among_all, source, scope, View::kRequest, selects_once);
     if (selects_once && &own == rules.data()) shared = writer.RequireSelection(when);
-    Expr guard = AsGuard(when.preconditions);
+    Expr guard = If(KeepsControllerTemplate(rule, scope), Bool(false), AsGuard(when.preconditions));
     // With several loops, keep the preconditions in the mutation. They must read the context
     // entries first, so that later loops see the same values.
     const bool pins_context =
@@ -357,7 +369,11 @@ void ConvertMutate(const std::vector<Rule>& written, const Source& source, Job& 
     return analysis::RepetitionOf(analysis::ClassicRule(source.document, rule.body)) ==
            analysis::Repetition::kNever;
   };
-  const bool repeats = source.needs_reinvocation || std::ranges::all_of(rules, is_idempotent);
+  // A second run would also take another rule's change of a template for the request's own.
+  const bool is_mixed = std::ranges::any_of(rules, &Rule::reads_namespace) &&
+                        !std::ranges::all_of(rules, &Rule::reads_namespace);
+  const bool repeats =
+      source.needs_reinvocation || (!is_mixed && std::ranges::all_of(rules, is_idempotent));
   if (repeats) head.emplace_back("reinvocationPolicy", Value::String("IfNeeded"));
   const Value match = selects_once ? MapAt(rules[0].body, "match") : Value();
   out.push_back(writer.MakeDraft("MutatingPolicy", "", rules,

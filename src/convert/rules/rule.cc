@@ -48,6 +48,9 @@ bool ReadsOnlyTemplate(const autogen::ComputedRule& generated, const Source& sou
     for (const std::string root : {"object", "oldObject"}) {
       const bool is_of_pod =
           analysis::IsWithin(path, root + "/spec") || analysis::IsWithin(path, root + "/metadata");
+      // A joined rule cannot read both the controller's namespace and that of its template.
+      if (generated.reads_namespace && path == root + inner + "/metadata/namespace") return false;
+      if (generated.reads_namespace && path == root + "/metadata/namespace") continue;
       if (is_of_pod && !path.starts_with(root + inner)) return false;
     }
   }
@@ -95,16 +98,28 @@ Selection SelectionOf(const autogen::ComputedRule& computed, Job& job) {
   return out;
 }
 
+// Returns the `metadata` of a Pod template, with the namespace from the controller's metadata.
+Cases WithNamespaceOf(const Cases& of_controller, const Cases& metadata) {
+  Shape shape = ShapeOf(metadata);
+  shape.member = [of_controller, metadata](const Expr& key) -> std::optional<Cases> {
+    return Then(Is(key, Op::kString, "namespace") ? of_controller : metadata,
+                [&](const Case& one) { return Member(one, key); });
+  };
+  return Always(ValueOf(metadata, Map({})), shape);
+}
+
 // Describes `object` as if it were a Pod whose `spec` and `metadata` come from `pod`, which is the
 // Pod itself or the Pod template of a controller.
-Cases WithTemplate(const Expr& object, const Expr& pod, const Job& job) {
+Cases WithTemplate(const Expr& object, const Expr& pod, bool reads_namespace, const Job& job) {
   Resource resource;
   resource.known = job.types().FindKind("v1", "Pod");
   Cases out = ObjectOf(object, {resource}, job);
   const Cases of_template = Always(
       pod, Shape::OfSchemas({schema::FindBuiltinType("io.k8s.api.core.v1.PodTemplateSpec")}));
-  out[0].shape.member = [own = out[0].shape.member,
-                         of_template](const Expr& key) -> std::optional<Cases> {
+  out[0].shape.member = [own = out[0].shape.member, of_template,
+                         reads_namespace](const Expr& key) -> std::optional<Cases> {
+    if (reads_namespace && Is(key, Op::kString, "metadata"))
+      return WithNamespaceOf(own(key).value_or({}), Member(of_template, key->text));
     if (Is(key, Op::kString, "spec") || Is(key, Op::kString, "metadata"))
       return Member(of_template, key->text);
     return own(key);
@@ -127,7 +142,7 @@ std::vector<Rule> RulesOf(const Source& source, Job& job) {
       Selection selection = SelectionOf(one, job);
       if (selection.resources.empty()) continue;
       const bool joins =
-          one.generated && out.size() > first &&
+          one.generated && out.size() > first && !one.has_missed_selection &&
           IsMovedWhole(computed.rules[i].decoded, one.decoded) && ReadsOnlyTemplate(one, source) &&
           NamesOnlyPods(MapAt(written[i], "match"), job) &&
           NamesOnlyPods(MapAt(written[i], "exclude"), job) &&
@@ -141,9 +156,10 @@ std::vector<Rule> RulesOf(const Source& source, Job& job) {
                        !one.generated ? ""
                        : is_cron      ? "-cronjobs"
                                       : "-controllers",
-                       std::move(selection), one.decoded});
+                       std::move(selection), one.decoded, one.reads_namespace});
         continue;
       }
+      out[first].reads_namespace = one.reads_namespace;
       for (Resource& resource : selection.resources) {
         resource.is_controller = true;
         out[first].selection.resources.push_back(resource);
@@ -193,8 +209,9 @@ Cases ObjectOf(const Expr& object, const std::vector<Resource>& resources, const
 Scope ScopeOf(const Rule& rule, const Source& source, Job& job, View view, int stage) {
   const Selection& selection = rule.selection;
   const auto describe = [&](const Expr& object, const std::string& pod) {
-    return selection.has_controllers() ? WithTemplate(object, PodOf(object, pod, stage), job)
-                                       : ObjectOf(object, selection.resources, job);
+    return selection.has_controllers()
+               ? WithTemplate(object, PodOf(object, pod, stage), rule.reads_namespace, job)
+               : ObjectOf(object, selection.resources, job);
   };
   const bool is_old = view == View::kOldObject;
   Request request;
@@ -225,7 +242,9 @@ Scope ScopeOf(const Rule& rule, const Source& source, Job& job, View view, int s
   request.lacks_images = view == View::kWithoutImages;
   request.variable_prefix = is_old ? "old" : request.lacks_images ? "deleted" : "";
   request.stage = stage;
-  return Scope(job, std::move(request)).WithContext(rule.body);
+  return Scope(job, std::move(request))
+      .WithContext(rule.body)
+      .WithReader(ConditionReader::OfRule(rule.decoded));
 }
 
 BlockReading ReadingOf(const Rule& rule, const Scope& scope, View view) {

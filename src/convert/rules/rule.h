@@ -50,6 +50,8 @@ struct Rule {
   std::string suffix;
   Selection selection;
   model::Rule decoded = {};  // the decoded form of `body`
+  // True if the rule covers Pod controllers, and reads their own `metadata.namespace`.
+  bool reads_namespace = false;
 };
 
 // A new CEL policy while it is being built. It gets its name last.

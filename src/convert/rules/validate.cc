@@ -7,6 +7,7 @@
 
 #include "analysis/analysis.h"
 #include "autogen/debugging.h"
+#include "base/join.h"
 #include "convert/language/conditions.h"
 #include "convert/rules/authored_cel.h"
 #include "convert/rules/checks.h"
@@ -17,6 +18,7 @@
 #include "convert/tree/simplify.h"
 #include "doc/accessors.h"
 #include "policy/kyverno/classic/debug_rules.h"
+#include "policy/kyverno/classic/requester_rules.h"
 
 namespace portcullis::convert {
 namespace {
@@ -76,6 +78,12 @@ bool ParsesUncheckedText(const Expr& e) {
   const bool parses = Is(e, Op::kCall, "duration") || Is(e, Op::kCall, "json.unmarshal") ||
                       Is(e, Op::kCall, "yaml.parse");
   return parses && !IsConstant(e->args[0]);
+}
+
+// Returns true if autogen moves this read of an object into a controller's Pod template.
+bool IsInTemplate(const Reference& reference) {
+  const bool is_namespace = reference.key == "namespace" || reference.key == "__namespace__";
+  return reference.field == "spec" || (reference.field == "metadata" && !is_namespace);
 }
 
 class ValidateConverter {
@@ -196,6 +204,18 @@ class ValidateConverter {
                  Text(autogen::kDebugSubresource));
   }
 
+  // Returns CEL that is true if the rule may tolerate a violation in this request. A rule about the
+  // requester does so only for Kubernetes' own components, and for an object that is being deleted.
+  Expr MayTolerateRequester() const {
+    namespace classic = policy::kyverno::classic;
+    if (!classic::DeniesRequester(rule_.decoded, source_.spec)) return Bool(true);
+    const Expr user = OrValue(
+        Select(Select(Name("request"), "userInfo"), "username", true, Type::kString), Text(""));
+    const std::string components = "^(" + base::Join(classic::kComponentUserPrefixes, "|") + ")";
+    return Or(Test(user, "matches", Text(components)),
+              Has(Select(Select(Name("oldObject"), "metadata"), "deletionTimestamp", true)));
+  }
+
   // Returns CEL that is true if the request updates an object that already violated the rule. If
   // possible, it rewrites `checks` to share their expressions with that test.
   Expr ViolatedBefore(const Applicability& when, std::vector<Check>& checks) const {
@@ -205,8 +225,9 @@ class ValidateConverter {
     const Expr updates = Equal(scope_.request().operation, Text("UPDATE"));
     ShareChecks(rule_.selection, updates, checks, before);
     const Expr selected = ApplicabilityOf(rule_, source_, old, View::kOldObject).selected();
-    const Expr violated = Simplify(And({updates, Not(AddsCheckedDebugContainer()),
-                                        Simplify(selected, when.selected()), FailsFirst(before)}));
+    const Expr violated =
+        Simplify(And({updates, Not(AddsCheckedDebugContainer()), MayTolerateRequester(),
+                      Simplify(selected, when.selected()), FailsFirst(before)}));
     return IsFalse(violated) ? violated : Variable("violatedBefore", violated);
   }
 
@@ -292,7 +313,7 @@ class ValidateConverter {
         used.push_back(parameters_);
         reference.name = Print(parameters_);
       } else if (rule_.selection.has_controllers() && (is_old || reference.name == "object") &&
-                 (reference.field == "spec" || reference.field == "metadata")) {
+                 IsInTemplate(reference)) {
         const Expr pod =
             PodOf(Name(reference.name), FreeName(is_old ? "oldPodTemplate" : "podTemplate"));
         if (may_use_variables) used.push_back(pod);

@@ -33,9 +33,9 @@
       when: {policies.**.messageExpression: "*object.metadata.name*", request.kind.kind: [Deployment, StatefulSet, DaemonSet, ReplicaSet, Job, CronJob]}
       answer: " failed: "
 - id: autogen-accesses
-  about: Other ways to write `object.spec` in a CEL policy for Pods
+  about: Other ways to write `object.spec` in CEL for Pods
   peer: Kyverno does not recognise these spellings, and reads the controller's own spec
-  what: A CEL policy for Pods may read the spec as `object.?spec`, as `object['spec']` or through a variable. For a Deployment or another Pod controller, Portcullis then reads the Pod template, as it does for `object.spec`
+  what: A CEL policy for Pods may read the spec as `object.?spec`, as `object['spec']` or through a variable, and a classic `validate.cel` rule in the first two ways. For a Deployment or another Pod controller, Portcullis then reads the Pod template, as it does for `object.spec`
   reason: A Deployment should get the same verdict as its Pods, however the expression is written
   advice: Run `portcullis scan` to see which Pod controllers now fail the policy
   directions: [admits-more, denies-more, other-message]
@@ -231,3 +231,19 @@
   directions: [admits-more, kyverno-fails]
   policy: "'pods' in rule.resources && rule.fields.exists(f, f.path == 'mutate/foreach/foreach')"
   request: m.request.object.kind != 'Pod' && m.kyverno.outcome == 'invalid'
+- id: autogen-namespace
+  about: "`metadata.namespace` in a classic rule for Pods"
+  peer: Kyverno looks for it in the Pod template, which has none. So it denies every Deployment, or takes the default behind `||`
+  what: If an expression in a classic rule for Pods reads `metadata.namespace`, and the object is a Deployment or another Pod controller, Portcullis uses the controller's own namespace. Such a mutation changes a Pod template only if the request creates or changes it
+  reason: A Pod lives in the namespace of its controller
+  advice: Repair the workloads that `portcullis scan` lists. If a default kept the rule off for them, even a change of their labels is now denied
+  directions: [admits-more, denies-more, other-object, other-message]
+  level: attention
+  policy: rule.autogen.readsNamespace
+  request: blamed && m.request.object.kind != 'Pod'
+  recorded:
+    - id: autogen-classic-namespace
+      kind: autogen
+      data: autogen
+      when: {policy.spec.rules: "*bject.metadata.namespace*"}
+      answer: "bject.metadata.namespace"

@@ -216,13 +216,107 @@
   reason: Results should not depend on the machine
   directions: [other-object, other-message]
 - id: wildcards-in-requests
-  about: A `*` or `?` in the request, under `deny` with `AnyNotIn` or `AllNotIn`
-  peer: Kyverno takes it for a wildcard, so a Pod that drops the capability `*` counts as dropping `ALL`
-  what: Under `deny` with `AnyNotIn` or `AllNotIn`, a `*` or `?` from the request is [plain text](classic-policies.md#wildcards-in-the-request) in Portcullis
+  about: A `*` or `?` in the request, where a match would excuse it
+  peer: Kyverno takes it for a wildcard, so a Pod that drops the capability `*` counts as dropping `ALL`. From 1.19.3, it takes none in a `key` for one
+  what: A `*` or `?` from the request is [plain text](classic-policies.md#wildcards-in-the-request) in Portcullis wherever a match would excuse the request. That is under `NotEquals` and the `NotIn` operators in a rule that validates or verifies images, and under `Equals` and the `In` operators in an exception or in the conditions of an attestation
   reason: Otherwise a user could write `*` to be on any list of allowed values
   advice: Add the wildcard values that you allow, such as the host `*.example.com`, to the rule's list
-  directions: [denies-more, other-message]
-  policy: >-
-    rule.family == 'classic' && rule.fields.exists(f, f.key == 'operator' && f.path.contains('deny/conditions') &&
-    type(f.value) == string && f.value.lowerAscii() in ['anynotin', 'allnotin'])
+  directions: [denies-more, other-object, other-message]
+  policy: "'plainText' in rule.readings"
   request: said.contains('is no wildcard here')
+- id: wildcards-match-digits
+  about: A wildcard under `Equals` or `NotEquals`, and a key that looks like a number
+  peer: Kyverno tries no wildcard if the key is a number or a quantity, so the label `1` does not equal `?*`
+  what: Under `Equals` and `NotEquals`, a wildcard also matches a text that looks like a number or a quantity in Portcullis. So the tag `1.20` equals `1.*`
+  reason: A rule that protects a label should not depend on whether its value has letters
+  advice: Test the rule with such a value. **A cleanup policy can now delete an object that has one**, as it says
+  directions: [admits-more, denies-more, other-object, other-message]
+  policy: >-
+    rule.family == 'classic' && rule.fields.exists(f, f.item && type(f.value) == map && type(f.value.?operator.orValue(0)) == string &&
+    f.value.operator.matches('(?i)^(Not)?Equals?$') && type(f.value.?value.orValue(0)) == string &&
+    f.value.value.matches('^[-+.0-9eEinumkKMGTP]*[*?][-+.0-9eEinumkKMGTP*?]*$'))
+  undetected: The command finds the wildcards that are written in a condition's `value`, but not those that a variable gives
+  request: blamed
+  recorded:
+    - id: wildcards-match-digits
+      kind: conditions
+      data: kyverno-conditions
+      when: {operator: ["Equals", "NotEquals"], key: ["0*", "1*", "2*", "3*", "4*", "5*", "6*", "7*", "8*", "9*"]}
+      answer: ["holds", "does not hold"]
+- id: lists-of-numbers
+  about: A set operator whose value is a text such as `[80, 443]`
+  peer: In Kyverno, no set operator holds of such a text, so that list allows port 22 under `AnyNotIn`
+  what: If the `value` of a condition with `AnyIn` or a similar operator is the text of a JSON list with numbers or booleans, such as `[80, 443]` in a ConfigMap, Portcullis reads it as that list
+  reason: An operator and its opposite should not both be false
+  advice: Look for such lists in your ConfigMaps, because the rules that read them now take effect
+  directions: [admits-more, denies-more, other-object, other-message]
+  policy: >-
+    rule.family == 'classic' && rule.fields.exists(f, f.item && type(f.value) == map && type(f.value.?operator.orValue(0)) == string &&
+    f.value.operator.endsWith('In') && type(f.value.?value.orValue(0)) == string &&
+    (f.value.value.matches(r'^\s*\[(.*,)?\s*(-?[0-9]|true|false)') || size(rule.lookups) != 0 && f.value.value.startsWith('{{')))
+  undetected: The command lists the rules that have such a text or look their list up, but does not read ConfigMaps or the annotations of objects
+  request: >-
+    blamed && conditions.exists(c, c.operator.endsWith('In') && type(c.value) == string && c.value.matches(r'^\s*\[(.*,)?\s*(-?[0-9]|true|false)'))
+- id: emptied-lists
+  about: A list in a ConfigMap that has no data, or that cannot be read
+  peer: In Kyverno, the condition is then false, so an emptied list of allowed values allows everything, and an emptied list of exempt namespaces exempts them all
+  what: In a rule that validates or verifies images, a ConfigMap's list [counts as empty](classic-policies.md#emptied-lists) under `AnyNotIn`, `AllNotIn` and `NotIn` in Portcullis if the ConfigMap has no data, or if the text is no list, such as a JSON map
+  reason: Removing the last entry of a list should not switch the rule off
+  advice: Make sure that the ConfigMap has the list. To allow everything while it has no data, write `|| '*'`
+  directions: [denies-more, other-message]
+  policy: "'storedList' in rule.readings"
+  request: said.contains('is missing or unreadable, so nothing is on it')
+- id: unreadable-limits
+  about: A text that cannot be compared with a duration or a size
+  peer: In Kyverno, the comparison is false, so `30d` is within a limit of `8h`, and `500GB` within one of `10Gi`
+  what: In a rule that validates or verifies images, a comparison with a constant duration or size [holds](classic-policies.md#unreadable-limits) in Portcullis if the request's text cannot be compared with it, such as `30d` with `8h`
+  reason: A value should not pass a limit because of its unit
+  advice: Write durations in `h`, `m` or `s`, and sizes as Kubernetes does. Even `1d` now breaks a limit of `48h`
+  directions: [denies-more, other-message]
+  policy: "'limit' in rule.readings"
+  request: said.contains('cannot be compared with')
+- id: item-errors
+  about: A JMESPath function that fails for one item of a list, before `[]` or a filter
+  peer: In Kyverno, the whole list becomes null, so one item can hide all others
+  what: If a function fails for one item of a list, and `[]` or a filter hides that error, Portcullis drops only that item. So `env[?contains(value, 'KEY')][]` still finds a key beside a variable that has no `value`
+  reason: One item should not hide the violation of another
+  advice: Test the rule with a list in which only some items have the field. **A cleanup policy also sees the other items now**
+  directions: [admits-more, denies-more, other-object, other-message]
+  policy: rule.family == 'classic' && rule.fields.exists(f, 'itemErrors' in f.forms)
+  request: blamed
+- id: wildcard-keys
+  about: A wildcard in the key of a pattern's label or annotation
+  peer: Kyverno checks only one of them, so the library's AppArmor policy admits an unconfined second container
+  what: Outside a condition, a key such as `=(team-*)` checks every label or annotation that it matches in Portcullis
+  reason: One annotation should not hide the violation of another
+  advice: Repair the objects that `portcullis scan` lists, or narrow the key. For example, `pod-security.kubernetes.io/*` also matches `enforce-version`
+  directions: [denies-more, other-message]
+  level: attention
+  policy: "'wildcardKey' in rule.readings"
+  request: blamed
+  recorded:
+    - id: wildcard-keys
+      kind: patterns
+      data: kyverno-patterns
+      when: {pattern.metadata.annotations: '*"a*":*', match.outcome: pass}
+      answer: at path /metadata/annotations/
+- id: optional-lists
+  about: An `=( )` list whose items are all skipped by a condition
+  peer: Kyverno skips the whole pattern, so a Pod with an exempt init container is not checked at all
+  what: If a condition skips all items of an `=( )` list in a pattern, that list [counts as absent](classic-policies.md#optional-lists) in Portcullis, and the rest of the pattern is still checked. The result is then `pass` or `fail` instead of `skip`, also for an alternative of `anyPattern`
+  reason: An exempt item should not switch off the checks beside its list
+  advice: Repair the objects that `portcullis scan` lists, and expect `pass` in tests that expected `skip`
+  directions: [admits-more, denies-more, other-message]
+  level: attention
+  policy: "'optionalList' in rule.readings"
+  request: blamed
+- id: requester-rules
+  about: An update under a `deny` that is only about the requester
+  peer: Kyverno counts the stored object as an existing violation, so a user who may neither create nor delete an object can rewrite it
+  what: If a `deny` depends on who asks, and on no content or label of the object, Portcullis [also denies updates](classic-policies.md#rules-about-the-requester). It still admits those of Kubernetes' own components, and those of an object that is being deleted
+  reason: A rule that forbids a user to touch an object should forbid their updates
+  advice: Exclude the operators that update these objects, for example to add a finalizer. If the rule is only about creations, write `operations` with `CREATE` alone
+  directions: [denies-more]
+  level: attention
+  policy: "'requester' in rule.readings && (size(rule.operations) == 0 || 'UPDATE' in rule.operations)"
+  request: said.contains('this rule is about who asks')

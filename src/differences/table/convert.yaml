@@ -29,12 +29,6 @@
   what: 'In a classic rule, a value that spells out the pattern itself also fits it: the pattern `a | b` accepts "a", "b" and the text "a | b". The new policy accepts only "a" and "b"'
   reason: If one of the objects that `convert` tries has such a value, it declines the policy
   directions: [denies-more]
-- id: convert-wildcard-key
-  about: Wildcard keys
-  what: If a wildcard key in a pattern, such as the label `team-*`, matches several keys of an object, the new policy checks the first of them in alphabetical order
-  reason: The keys of a map have no order of their own in CEL
-  directions: [admits-more, denies-more]
-  scope: conversion
 - id: convert-messages
   about: Messages
   what: A variable in a message is not filled in if it has no translation to CEL. Also, a message that names the Pod shows an empty name for a Deployment or another Pod controller
@@ -47,7 +41,7 @@
   directions: [other-message]
 - id: convert-pod-releases
   about: Native mutations
-  what: The native policy does not mutate a Pod in an update that changes only the Pod's finalizers or owners. If it changes only the spec, it skips every update that leaves the spec alone, even where the classic rule ends in an error. If it also changes metadata, it changes the spec in such an update, which the API server may then reject, so match only CREATE
+  what: The native policy does not mutate a Pod in an update that changes only the Pod's finalizers or owners. If it changes only the spec, it skips every update that leaves the spec alone, even where the classic rule ends in an error. If it also changes metadata, it changes the spec in such an update, which the API server may then reject, so match only CREATE. Likewise, a policy that changes only a Job's template skips an update that leaves that template alone. If it changes other fields too, it skips only an update that suspends or resumes the Job, or changes its finalizers or owners
   reason: A native policy makes all of its changes or none
   directions: [other-object]
 - id: convert-order

@@ -3,28 +3,12 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
-#include <optional>
 
+#include "cel/syntax/key_selection.h"
 #include "policy/common/expression.h"
 
 namespace portcullis::policy {
 namespace {
-
-// Describes the selection of a constant key in CEL: `a.b`, `a.?b` or `a['b']`.
-struct KeySelection {
-  cel::ExprId operand = cel::kNoExpr;
-  std::string_view key;
-};
-
-std::optional<KeySelection> KeySelectionOf(const cel::Ast& ast, const cel::Expr& node) {
-  if (node.kind == cel::ExprKind::kSelect) return KeySelection{node.target, node.name};
-  if (node.kind != cel::ExprKind::kCall || node.count != 2 ||
-      (node.name != "_?._" && node.name != "_[_]" && node.name != "_[?_]"))
-    return std::nullopt;
-  const cel::Expr& key = ast.node(ast.children(node)[1].expr);
-  if (key.kind != cel::ExprKind::kConst || !key.value.is_string()) return std::nullopt;
-  return KeySelection{ast.children(node)[0].expr, key.value.as_string()};
-}
 
 // Returns the first part of a variable's name, which may have dots, as `authorizer.requestResource`
 // does.
@@ -88,7 +72,7 @@ Reads ReadsOf(const Expression& expression) {
   // Maps each node to the node that selects a key from it, such as `a` to `a.b`.
   std::vector<cel::ExprId> selected_by(ast.size(), cel::kNoExpr);
   for (cel::ExprId id = 1; id < ast.size(); ++id) {
-    const auto selection = KeySelectionOf(ast, ast.node(id));
+    const auto selection = cel::KeySelectionOf(ast, ast.node(id));
     if (!selection) continue;
     selected_by[selection->operand] = id;
     // The operand may be a variable that holds the object.
@@ -103,7 +87,7 @@ Reads ReadsOf(const Expression& expression) {
     if (reference.kind != cel::Reference::Kind::kVariable) continue;
     std::vector<std::string_view> path = {FirstName(reference.name)};
     for (cel::ExprId at = selected_by[id]; at != cel::kNoExpr; at = selected_by[at])
-      path.push_back(KeySelectionOf(ast, ast.node(at)).value_or(KeySelection()).key);
+      path.push_back(cel::KeySelectionOf(ast, ast.node(at)).value_or(cel::KeySelection()).key);
     out |= ReadsOf(path);
   }
   return out;

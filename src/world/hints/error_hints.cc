@@ -89,12 +89,11 @@ void NoteUseAsNumber(const doc::Value& rule, doc::PathView path, guide::AbsentKe
       std::ranges::count(path, doc::PathStep("context")) != 0 && HasNumericCondition(rule);
 }
 
-// Returns the help for a rule that reads the name or the namespace of a Pod template, which has
-// neither. A default would let the Pod controller pass.
-base::Hint HelpForTemplateMetadata(std::string_view key) {
-  return "on Pod controllers this reads the " + std::string(key) +
-         " of the Pod template, which has none: write " +
-         base::Edit(guide::VariableForMetadata(key)) + " for it";
+// Returns the help for a rule that reads the name of a Pod template, which has none. A default
+// would let the Pod controller pass.
+base::Hint HelpForTemplateName() {
+  return "on Pod controllers this reads the name of the Pod template, which has none: write " +
+         base::Edit(guide::VariableForMetadata("name")) + " for it";
 }
 
 // Returns a hint that quotes the variable as its author wrote it. The error quotes the form that
@@ -121,9 +120,9 @@ base::Hint HelpForWrittenVariable(guide::AbsentKey absent, const doc::Value& pol
         doc::ParsePath(policy::kyverno::classic::FieldPath(rule, hole.path)).value_or({});
     path.insert(path.end(), below.begin(), below.end());
     const jmespath::KeyPath metadata = {"request", "object", "metadata", absent.key};
-    if (is_generated && (absent.key == "namespace" || absent.key == "name") &&
+    if (is_generated && absent.key == "name" &&
         std::ranges::count(hole.expression->root_paths(), metadata) != 0)
-      return HelpForTemplateMetadata(absent.key);
+      return HelpForTemplateName();
     NoteUseAsNumber(rule, below, absent);
     break;
   }

@@ -36,10 +36,10 @@ TEST_F(KyvernoMutating, EachSeesWhatTheOneBeforeItMade) {
                         "{name: a}"),
             "");
   EXPECT_EQ(RunOn(), "a '' pass: success\nb '' pass: success\n");
-  // `request.object` stays as it came.
+  // `request.object` has the changes of earlier policies too.
   EXPECT_EQ(ObjectText(),
             R"({"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"c","namespace":"ns"},)"
-            R"("data":{"k":"v","a":"x","b":"xfalse"}})");
+            R"("data":{"k":"v","a":"x","b":"xtrue"}})");
 }
 
 TEST_F(KyvernoMutating, Errors) {

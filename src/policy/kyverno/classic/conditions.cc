@@ -5,7 +5,6 @@
 #include "doc/expansion.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/classic/shown_checks.h"
-#include "policy/kyverno/classic/text_origins.h"
 
 namespace portcullis::policy::kyverno::classic {
 namespace {
@@ -56,7 +55,7 @@ ConditionsAnswer Failed(std::string_view error) {
 std::vector<Conditions::Condition> Conditions::CompileList(std::span<const Value> list,
                                                            const std::string& path,
                                                            base::Arena& arena,
-                                                           const TextOrigins* origins) {
+                                                           const ConditionReader& reader) {
   std::vector<Condition> out;
   out.reserve(list.size());
   for (const Value& item : list) {
@@ -67,7 +66,7 @@ std::vector<Conditions::Condition> Conditions::CompileList(std::span<const Value
     condition.value = TemplateOf(item, "value", arena);
     condition.operator_name = item.StringAt("operator");
     condition.comparison = pattern::ParseOperator(condition.operator_name);
-    if (origins != nullptr) condition.plain = origins->PlainSidesOf(item);
+    condition.reading = reader.Read(item);
     condition.message = item.StringAt("message");
     if (!condition.message.empty()) condition.message_template = TemplateOf(item, "message", arena);
   }
@@ -75,11 +74,11 @@ std::vector<Conditions::Condition> Conditions::CompileList(std::span<const Value
 }
 
 Conditions::Block Conditions::CompileBlock(const Value& block, const std::string& path,
-                                           base::Arena& arena, const TextOrigins* origins) {
+                                           base::Arena& arena, const ConditionReader& reader) {
   Block out;
   const auto compile = [&](std::string_view name) -> std::optional<std::vector<Condition>> {
     if (doc::Member(block, name) == nullptr) return std::nullopt;
-    return CompileList(doc::Items(block, name), Child(path, name), arena, origins);
+    return CompileList(doc::Items(block, name), Child(path, name), arena, reader);
   };
   out.any = compile("any");
   out.all = compile("all");
@@ -87,10 +86,10 @@ Conditions::Block Conditions::CompileBlock(const Value& block, const std::string
 }
 
 Conditions Conditions::Compile(const Value& document, const std::string& path, base::Arena& arena,
-                               const TextOrigins* origins) {
+                               const ConditionReader& reader) {
   Conditions out;
   if (document.is_map()) {
-    out.blocks_.push_back(CompileBlock(document, path, arena, origins));
+    out.blocks_.push_back(CompileBlock(document, path, arena, reader));
     return out;
   }
   if (!document.is_list() || document.size() == 0) return out;
@@ -98,11 +97,11 @@ Conditions Conditions::Compile(const Value& document, const std::string& path, b
     out.form_ = Form::kBlocks;
     for (const Value& block : document.as_list()) {
       const std::string place = Index(path, out.blocks_.size());
-      out.blocks_.push_back(CompileBlock(block, place, arena, origins));
+      out.blocks_.push_back(CompileBlock(block, place, arena, reader));
     }
   } else {
     out.form_ = Form::kList;
-    out.blocks_.emplace_back().all = CompileList(document.as_list(), path, arena, origins);
+    out.blocks_.emplace_back().all = CompileList(document.as_list(), path, arena, reader);
   }
   return out;
 }
@@ -126,11 +125,10 @@ bool Conditions::EvaluateOne(const Condition& condition, variables::Scope& scope
         {"failed to create handler for condition operator: \"", condition.operator_name, "\""});
     return false;
   }
-  out.holds =
-      pattern::Compare(*condition.comparison, key.value, value.value, arena, condition.plain);
-  if (out.holds && (condition.plain.key || condition.plain.value) &&
-      !pattern::Compare(*condition.comparison, key.value, value.value, arena))
-    out.needs_plain_text = true;
+  const ConditionReading& reading = condition.reading;
+  out.holds = reading.Holds(*condition.comparison, key.value, value.value, arena);
+  if (out.advice.empty())
+    out.advice = reading.Advice(out.holds, *condition.comparison, key.value, value.value, arena);
   if (arena.has_refused()) {
     out.error = doc::kTooLargeToExpand;
     return false;
@@ -181,7 +179,7 @@ ConditionsAnswer Conditions::EvaluateBlock(const Block& block, variables::Scope&
   ConditionsAnswer out = holds ? last_true : last_false;
   Messages& messages = holds ? of_true : of_false;
   out.holds = holds;
-  out.needs_plain_text = one.needs_plain_text;
+  out.advice = one.advice;
   out.message = messages.Join("; ");
   out.templates = messages.templates();
   return out;
@@ -202,7 +200,7 @@ ConditionsAnswer Conditions::Evaluate(variables::Scope& scope, base::Arena& aren
       if (!EvaluateOne(condition, scope, arena, watch, one)) return Failed(one.error);
       if (!one.holds) return one;
       messages.Add(one);
-      one.needs_plain_text = one.needs_plain_text || last.needs_plain_text;
+      if (one.advice.empty()) one.advice = last.advice;
       last = one;
     }
   } else {
@@ -210,7 +208,7 @@ ConditionsAnswer Conditions::Evaluate(variables::Scope& scope, base::Arena& aren
       ConditionsAnswer one = EvaluateBlock(block, scope, arena, watch);
       if (!one.holds) return one;
       messages.Add(one);
-      one.needs_plain_text = one.needs_plain_text || last.needs_plain_text;
+      if (one.advice.empty()) one.advice = last.advice;
       last = one;
     }
   }

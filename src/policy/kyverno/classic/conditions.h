@@ -22,18 +22,18 @@
 #include "base/arena.h"
 #include "doc/value.h"
 #include "pattern/operators.h"
+#include "policy/kyverno/classic/condition_reading.h"
 #include "variables/template.h"
 
 namespace portcullis::policy::kyverno::classic {
 
 class ComparisonWatch;  // shown_checks.h
-class TextOrigins;      // text_origins.h
 
 // Whether conditions hold. Texts live in the arena or in the policy.
 struct ConditionsAnswer {
   bool holds = true;
-  // True if a condition holds only because a `*` or `?` of the request is plain text.
-  bool needs_plain_text = false;
+  // What the user can change, if a strict reading has decided a condition (condition_reading.h).
+  std::string_view advice;
   // The messages of the conditions that decided, joined with "; ".
   std::string_view message;
   // Why they cannot be evaluated: `failed to substitute variables in condition key: ...`.
@@ -53,10 +53,9 @@ class Conditions {
   // None: they always hold.
   Conditions() = default;
   // `{any: [...], all: [...]}`, a list of conditions, or a list of such blocks. `path` is where
-  // they stand, in the rule. `document` and `arena` must outlive the conditions. Only the
-  // conditions of `deny` have `origins`.
+  // they stand, in the rule. `document` and `arena` must outlive the conditions.
   static Conditions Compile(const doc::Value& document, const std::string& path, base::Arena& arena,
-                            const TextOrigins* origins = nullptr);
+                            const ConditionReader& reader = {});
 
   // Keys and values are filled from `scope` just before their condition is compared, so that what
   // is not asked for cannot fail. `watch`, if given, sees each comparison.
@@ -68,7 +67,7 @@ class Conditions {
     variables::Template key;
     variables::Template value;
     std::optional<pattern::Operator> comparison;
-    pattern::PlainSides plain;
+    ConditionReading reading;
     std::string operator_name;  // as written
     std::string_view message;
     variables::Template message_template;
@@ -83,9 +82,9 @@ class Conditions {
 
   static std::vector<Condition> CompileList(std::span<const doc::Value> list,
                                             const std::string& path, base::Arena& arena,
-                                            const TextOrigins* origins);
+                                            const ConditionReader& reader);
   static Block CompileBlock(const doc::Value& block, const std::string& path, base::Arena& arena,
-                            const TextOrigins* origins);
+                            const ConditionReader& reader);
   static bool EvaluateOne(const Condition& condition, variables::Scope& scope, base::Arena& arena,
                           const ComparisonWatch* watch, ConditionsAnswer& out);
   static ConditionsAnswer EvaluateBlock(const Block& block, variables::Scope& scope,

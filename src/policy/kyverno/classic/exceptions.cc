@@ -57,7 +57,8 @@ std::shared_ptr<Exception> LoadException(const Value& object, base::Arena& arena
   }
   if (const Value* match = doc::Member(*spec, "match")) out->match = Block::Compile(*match);
   if (const Value* conditions = doc::Member(*spec, "conditions")) {
-    out->conditions = Conditions::Compile(*conditions, "spec.conditions", arena);
+    out->conditions =
+        Conditions::Compile(*conditions, "spec.conditions", arena, ConditionReader::OfException());
   }
   out->reads = ReadsOfRule(*spec);
   if (use.is_tenants && out->reads.roles)
@@ -140,8 +141,9 @@ ExceptionAnswer AskInScope(const Exception& exception, const ExceptedRule& rule,
   if (!holds.error.empty())
     return {State::kError, arena.Join({"its conditions cannot be evaluated: ", holds.error})};
   if (!holds.holds) {
-    return {State::kNotMatched, arena.Join({"its conditions are not met",
-                                            holds.message.empty() ? "" : ": ", holds.message})};
+    const std::string_view why = holds.advice.empty() ? holds.message : holds.advice;
+    return {State::kNotMatched,
+            arena.Join({"its conditions are not met", why.empty() ? "" : ": ", why})};
   }
   if (!exception.controls.empty() && !rule.takes_controls)
     return {State::kUnusable, "it lists podSecurity controls, but this is not a podSecurity rule"};

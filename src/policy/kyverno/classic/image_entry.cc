@@ -139,7 +139,8 @@ ImageCheck UnlessSuperseded(ImageCheck check, RuleRun& run, std::string_view ima
 
 }  // namespace
 
-ImageEntry::ImageEntry(const Value& entry, const std::string& path, base::Arena& arena)
+ImageEntry::ImageEntry(const Value& entry, const std::string& path, const ConditionReader& reader,
+                       base::Arena& arena)
     : path_(path),
       references_(doc::StringsAt(entry, "imageReferences")),
       skipped_(doc::StringsAt(entry, "skipImageReferences")) {
@@ -168,18 +169,19 @@ ImageEntry::ImageEntry(const Value& entry, const std::string& path, base::Arena&
   const Value attestors = AttestorsOf(
       entry, doc::Items(entry, "attestations").empty() ? entry : Value::EmptyMap(), arena);
   if (attestors.is_list() && attestors.size() != 0) who.Set("attestors", attestors);
-  ReadAttestations(entry, who, arena);
+  ReadAttestations(entry, reader.InAttestation(), who, arena);
   verifies_ = who.Find("attestors") != nullptr || !attestations_.empty();
   who_ = Template::Compile(who.Build(arena), {.path = {}}, arena);
   const Value validate = MapAt(entry, "validate");
   if (const Value* conditions = doc::Member(MapAt(validate, "deny"), "conditions")) {
-    deny_ = Conditions::Compile(*conditions, path + ".validate.deny.conditions", arena);
+    deny_ = Conditions::Compile(*conditions, path + ".validate.deny.conditions", arena, reader);
     message_ = Template::Compile(Value::String(validate.StringAt("message")), {.path = {}}, arena);
   }
 }
 
 // Conditions are about what an attestation says: their variables wait for it.
-void ImageEntry::ReadAttestations(const Value& entry, doc::MapBuilder& who, base::Arena& arena) {
+void ImageEntry::ReadAttestations(const Value& entry, const ConditionReader& reader,
+                                  doc::MapBuilder& who, base::Arena& arena) {
   const auto items = doc::Items(entry, "attestations");
   std::vector<Value> others;
   for (std::size_t i = 0; i < items.size(); ++i) {
@@ -188,7 +190,7 @@ void ImageEntry::ReadAttestations(const Value& entry, doc::MapBuilder& who, base
     const std::string path = Child(Index(path_ + ".attestations", i), "conditions");
     const auto blocks = doc::Items(items[i], "conditions");
     for (std::size_t k = 0; k < blocks.size(); ++k) {
-      rule.conditions.push_back(Conditions::Compile(blocks[k], Index(path, k), arena));
+      rule.conditions.push_back(Conditions::Compile(blocks[k], Index(path, k), arena, reader));
     }
     rule.optional_parts = Template::Compile(OptionalPartsOf(blocks, arena), {.path = {}}, arena);
     attestations_.push_back(std::move(rule));
@@ -314,7 +316,7 @@ ImageCheck ImageEntry::Conditional(RuleRun& run, const Attestation& rule, std::s
   for (const Conditions& conditions : rule.conditions) {
     const ConditionsAnswer holds = conditions.Evaluate(run.context, run.arena());
     if (!holds.error.empty()) return refuse(holds.error);
-    if (!holds.holds) return refuse(holds.message);
+    if (!holds.holds) return refuse(holds.advice.empty() ? holds.message : holds.advice);
   }
   // Kyverno fills in every variable of these conditions, also one that does not decide.
   const variables::Rendered rest = rule.optional_parts.Render(run.context, run.arena());
@@ -335,7 +337,10 @@ RuleResult ImageEntry::Validate(RuleRun& run) const {
   const variables::Rendered message = message_.RenderForPeople(run.context, run.arena());
   const std::string_view text =
       message.ok() ? variables::ShownText(message.value, run.arena()) : holds.message;
-  return RuleResult::Of(Outcome::kFail, run.Join({"validation in verifyImages failed: ", text}));
+  RuleResult out =
+      RuleResult::Of(Outcome::kFail, run.Join({"validation in verifyImages failed: ", text}));
+  AddAdvice(holds.advice, run, out);
+  return out;
 }
 
 }  // namespace portcullis::policy::kyverno::classic

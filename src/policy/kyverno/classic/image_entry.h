@@ -27,7 +27,8 @@ using provider::kNoRegistry;
 class ImageEntry {
  public:
   // `path` is its place in the rule: "verifyImages[0]". `entry` and `arena` must outlive it.
-  ImageEntry(const doc::Value& entry, const std::string& path, base::Arena& arena);
+  ImageEntry(const doc::Value& entry, const std::string& path, const ConditionReader& reader,
+             base::Arena& arena);
 
   // Whether the entry is about an image: "docker.io/nginx:latest".
   bool Names(std::string_view image) const;
@@ -55,7 +56,8 @@ class ImageEntry {
     variables::Template optional_parts;  // of the conditions, which an evaluation may not reach
   };
 
-  void ReadAttestations(const doc::Value& entry, doc::MapBuilder& who, base::Arena& arena);
+  void ReadAttestations(const doc::Value& entry, const ConditionReader& reader,
+                        doc::MapBuilder& who, base::Arena& arena);
   RuleResult VerifyOnce(RuleRun& run, const doc::Value& who, std::string_view image,
                         const doc::Value& credentials) const;
   RuleResult VerifyAttestations(RuleRun& run, const doc::Value& who,

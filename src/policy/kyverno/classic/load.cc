@@ -99,7 +99,7 @@ std::span<const std::string_view> KeepTemplateNames(const Value& document, base:
   return {kept, names.size()};
 }
 
-std::unique_ptr<const Rule> CompileRule(const Value& document,
+std::unique_ptr<const Rule> CompileRule(const Value& document, const Reads& policy_reads,
                                         const autogen::ComputedRule& computed,
                                         pattern::SharedPatterns& patterns, base::Arena& arena,
                                         FieldErrors& errors, std::vector<LoadReport::Note>* notes) {
@@ -113,6 +113,8 @@ std::unique_ptr<const Rule> CompileRule(const Value& document,
   if (const Value* match = doc::Member(rule, "match")) out->match = Block::Compile(*match);
   if (const Value* exclude = doc::Member(rule, "exclude")) out->exclude = Block::Compile(*exclude);
   CompileContext compile{arena, patterns, errors, out->path};
+  compile.reader = ConditionReader::OfRule(decoded);
+  compile.policy_reads = policy_reads;
   if (model::UsesTemplates(document, rule)) {
     compile.template_names = KeepTemplateNames(document, arena);
     out->reads = Reads::WholeRequest();
@@ -122,8 +124,8 @@ std::unique_ptr<const Rule> CompileRule(const Value& document,
   if (decoded.preconditions) {
     out->has_preconditions = true;
     out->has_steady_preconditions = decoded.runs_later() && HasSteadyPreconditions(rule);
-    out->preconditions =
-        Conditions::Compile(decoded.preconditions.value, Child(out->path, "preconditions"), arena);
+    out->preconditions = Conditions::Compile(
+        decoded.preconditions.value, Child(out->path, "preconditions"), arena, compile.reader);
   }
   if (const Value* properties = doc::Member(rule, "reportProperties")) {
     out->report_properties = variables::Template::Compile(*properties, {.path = {}}, arena);
@@ -152,12 +154,13 @@ std::unique_ptr<Policy> LoadPolicy(const Value& document, base::Arena& arena, Fi
   if (spec == nullptr) return policy;
   ReadSettings(*spec, *policy);
   policy->request_conditions = RequestConditions::Compile(*spec, errors);
-  policy->info.reads = policy->request_conditions.reads();
+  const Reads policy_reads = policy->request_conditions.reads();
+  policy->info.reads = policy_reads;
   const autogen::ComputedRules rules = autogen::ClassicRules(document, arena);
   pattern::SharedPatterns patterns(arena);
   for (const autogen::ComputedRule& computed : rules.rules) {
     std::unique_ptr<const Rule> rule =
-        CompileRule(document, computed, patterns, arena, errors, notes);
+        CompileRule(document, policy_reads, computed, patterns, arena, errors, notes);
     if (rule == nullptr) continue;
     AddParams(computed.decoded.validate.cel.value, *policy);
     policy->looks_up_objects = policy->looks_up_objects || rule->looks_up_objects;

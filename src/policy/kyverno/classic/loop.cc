@@ -50,8 +50,8 @@ Loop Loop::Compile(const Value& loop, const std::string& path, CompileContext& c
   out.entries_ = compile.Entries(loop, path);
   if (const Value* conditions = doc::Member(loop, "preconditions")) {
     out.has_preconditions_ = true;
-    out.preconditions_ =
-        Conditions::Compile(*conditions, Child(path, "preconditions"), compile.arena);
+    out.preconditions_ = Conditions::Compile(*conditions, Child(path, "preconditions"),
+                                             compile.arena, compile.reader);
   }
   return out;
 }
@@ -111,6 +111,7 @@ LoopEnd Loop::Run(RuleRun& run, LoopResult* result,
       const ConditionsAnswer holds = preconditions_.Evaluate(run.context, run.arena());
       if (holds.error.empty() && !holds.holds) continue;
       element.error = holds.error;
+      element.advice = holds.advice;
       element.has_failed_lookup =
           !holds.error.empty() && run.context.failed_reads() != failed_before;
     }

@@ -28,6 +28,7 @@ struct Element {
   // nothing is known of whether the loop is about it.
   std::string_view error;
   bool has_failed_lookup = false;  // That is the cause of `error`.
+  std::string_view advice = {};    // ConditionsAnswer::advice of its preconditions
 };
 
 // How a loop ended.

@@ -116,7 +116,9 @@ bool IsSkippedVariant(const Policy& policy, const Rule& rule, RequestContext& co
   using Effect = autogen::GeneratedRule::Effect;
   if (!rule.computed.generated) return false;
   const bool checks = rule.kind == RuleKind::kValidate || rule.kind == RuleKind::kVerifyImages;
-  const Effect otherwise = rule.kind == RuleKind::kMutate ? Effect::kMutates : Effect::kTriggers;
+  // Kyverno has written another value for the namespace, so correcting it must not start a rollout.
+  const Effect mutates = rule.computed.reads_namespace ? Effect::kMutatesChanges : Effect::kMutates;
+  const Effect otherwise = rule.kind == RuleKind::kMutate ? mutates : Effect::kTriggers;
   return SkipsGeneratedRule({.group = rule.computed.group,
                              .effect = checks ? Effect::kChecks : otherwise,
                              .covers_deployments = rule.computed.IsFor("Deployment")},
@@ -355,7 +357,8 @@ void PolicyRun::EvaluateRule(const Rule& rule, const Subject& subject, RuleResul
       CheckWithoutContainers(run, (*leave_out_)(request_.request), out);
     }
     for (RuleResult& result : out) {
-      if (errors.empty()) break;
+      AddAdvice(holds.advice, run, result);
+      if (errors.empty()) continue;
       const TextPairs in_arena = WithFailedExceptions(result.properties, errors, request_.arena);
       result.properties = in_arena;
     }

@@ -15,6 +15,7 @@
 #include "policy/kyverno/classic/debug_rules.h"
 #include "policy/kyverno/classic/loop.h"
 #include "policy/kyverno/classic/place.h"
+#include "policy/kyverno/classic/requester_rules.h"
 #include "policy/kyverno/classic/shown_checks.h"
 #include "policy/kyverno/common/exempt_containers.h"
 
@@ -57,11 +58,6 @@ bool IsWritten(const Template& message) {
 std::string_view Sentence(const Message& message, std::string_view text, RuleRun& run) {
   if (message.text.empty()) return run.Join({kFailed, text});
   return run.Join({kFailed, message.text, message.text.ends_with('.') ? " " : ". ", text});
-}
-
-// Tells the user what to change, in parentheses after the rule's own message.
-void AddAdvice(std::string_view advice, RuleRun& run, RuleResult& out) {
-  out.message = run.Join({out.message, " (", advice, ")"});
 }
 
 void TellMember(const Mismatch& mismatch, RuleRun& run, RuleResult& out) {
@@ -222,7 +218,7 @@ class DenyCheck final : public Check {
     const Value* conditions = doc::Member(deny, "conditions");
     if (conditions != nullptr) {
       conditions_ = Conditions::Compile(*conditions, Child(path_, "conditions"), compile.arena,
-                                        &compile.origins);
+                                        compile.reader);
     }
   }
 
@@ -237,8 +233,7 @@ class DenyCheck final : public Check {
     if (!answer.holds) return Passed(run);
     RuleResult out = RuleResult::Of(Outcome::kFail, {});
     Tell(run, answer, out);
-    if (answer.needs_plain_text)
-      AddAdvice("a * or ? in the request is no wildcard here: write the value out", run, out);
+    AddAdvice(answer.advice, run, out);
     out.rule_path = answer.decided.empty() ? std::string_view(path_) : answer.decided;
     if (run.request.explain_failures) {
       const Member member = MemberBehind(answer, run.context, run.resource(), run.arena());
@@ -290,15 +285,14 @@ class LoopCheck final : public Check {
  public:
   LoopCheck(std::span<const model::Check> loops, const Template& message, CompileContext& compile) {
     for (const model::Check& loop : loops) {
+      ConditionReader outer = std::exchange(compile.reader, compile.reader.InLoop(loop.value));
       Entry entry;
       entry.loop = Loop::Compile(loop.value, loop.path, compile);
       const Value* scope = doc::Member(loop.value, "elementScope");
       if (scope != nullptr && scope->is_bool()) entry.element_scope = scope->as_bool();
       entry.counts_from_element = loop.is_pattern();
-      TextOrigins outer = std::exchange(
-          compile.origins, compile.origins.WithElement(loop.value).WithContext(loop.value));
       entry.check = CompileCheck(loop, message, compile);
-      compile.origins = std::move(outer);
+      compile.reader = std::move(outer);
       if (entry.check != nullptr) entries_.push_back(std::move(entry));
     }
   }
@@ -319,6 +313,7 @@ class LoopCheck final : public Check {
         if (!element.error.empty()) return true;
         fits = element.value.is_map() || !entry.element_scope.value_or(false);
         decided = fits ? One(run, entry, element.value, subject) : NoMap(run, element.value);
+        if (decided) AddAdvice(element.advice, run, *decided);
         if (decided && decided->outcome == Outcome::kPass) ++applied;
         if (decided && decided->outcome != Outcome::kPass && decided->outcome != Outcome::kSkip) {
           return false;
@@ -398,15 +393,16 @@ class LoopCheck final : public Check {
 // The whole rule: the check on the object of the request.
 class ValidateBody final : public RuleBody {
  public:
-  // `partial`: exceptions may excuse single controls.
-  ValidateBody(std::unique_ptr<const Check> check, const Value& written, bool allow_existing,
-               bool partial)
-      : check_(std::move(check)),
-        written_(written),
-        allow_existing_(allow_existing),
-        partial_(partial) {}
+  struct Traits {
+    bool allows_existing = true;    // An update may keep a violation.
+    bool denies_requester = false;  // See requester_rules.h.
+    bool partial = false;           // Exceptions may excuse single controls.
+  };
 
-  bool takes_partial_exceptions() const override { return partial_; }
+  ValidateBody(std::unique_ptr<const Check> check, const Value& written, Traits traits)
+      : check_(std::move(check)), written_(written), traits_(traits) {}
+
+  bool takes_partial_exceptions() const override { return traits_.partial; }
   bool is_pattern() const override { return check_->is_pattern(); }
 
   void Run(RuleRun& run, RuleResults& out) const override {
@@ -418,6 +414,11 @@ class ValidateBody final : public RuleBody {
         AddAdvice(
             "the Pod already violates this rule, so it takes no debug container: replace it "
             "with a Pod that complies, or write a PolicyException",
+            run, *result);
+      } else if (traits_.denies_requester && !IsUpkeep(run.request.request)) {
+        AddAdvice(
+            "this rule is about who asks, so it also denies updates: exclude this user, or leave "
+            "UPDATE out of the rule's operations",
             run, *result);
       } else {
         result = RuleResult::Of(
@@ -434,7 +435,7 @@ class ValidateBody final : public RuleBody {
     const bool update = request.operation == match::Operation::kUpdate &&
                         !request.object.is_null() && !request.old_object.is_null();
     const Action declared = run.rule.has_action ? run.rule.action : run.policy.action;
-    if (!allow_existing_ || !update || declared != Action::kEnforce) return false;
+    if (!traits_.allows_existing || !update || declared != Action::kEnforce) return false;
     // A report is about the object, also when nobody said what it was before.
     if (run.request.purpose == Purpose::kReport &&
         IsUnchanged(request.object, request.old_object)) {
@@ -448,11 +449,15 @@ class ValidateBody final : public RuleBody {
 
   std::unique_ptr<const Check> check_;
   Value written_;  // The rule is analysed only for the rare request that needs it.
-  bool allow_existing_;
-  bool partial_;
+  Traits traits_;
 };
 
 }  // namespace
+
+void AddAdvice(std::string_view advice, const RuleRun& run, RuleResult& out) {
+  if (!advice.empty() && out.outcome == Outcome::kFail)
+    out.message = run.Join({out.message, " (", advice, ")"});
+}
 
 std::string_view Shown(const Value& value, base::Arena& arena) {
   constexpr std::size_t kLongest = 200;
@@ -509,12 +514,16 @@ std::unique_ptr<const RuleBody> CompileValidate(const model::Rule& rule, Compile
                        conditions == nullptr ? Value::Null() : *conditions, compile);
     allow_existing = false;
   } else {
-    compile.origins = TextOrigins().WithContext(rule.written);
     check = CompileCheck(validate, Template::Compile(message, {}, compile.arena), compile);
   }
   if (check == nullptr) return nullptr;
-  return std::make_unique<ValidateBody>(std::move(check), rule.written, allow_existing,
-                                        validate.form == Form::kPodSecurity);
+  const bool may_tolerate = allow_existing && !rule.preconditions;
+  return std::make_unique<ValidateBody>(
+      std::move(check), rule.written,
+      ValidateBody::Traits{
+          .allows_existing = allow_existing,
+          .denies_requester = may_tolerate && DeniesRequester(rule, compile.policy_reads),
+          .partial = validate.form == Form::kPodSecurity});
 }
 
 }  // namespace portcullis::policy::kyverno::classic

@@ -17,8 +17,8 @@
 #include "doc/value.h"
 #include "pattern/shared_patterns.h"
 #include "policy/common/field_errors.h"
+#include "policy/kyverno/classic/condition_reading.h"
 #include "policy/kyverno/classic/policy.h"
-#include "policy/kyverno/classic/text_origins.h"
 
 namespace portcullis::policy::kyverno::classic {
 
@@ -42,7 +42,8 @@ struct CompileContext {
   // What does not compile but is no reason to refuse the policy, because Kyverno stores it.
   base::ErrorList problems = {};
   std::span<const std::string_view> template_names = {};  // lives as long as the policy
-  TextOrigins origins = {};  // of the variables that the check being compiled can see
+  ConditionReader reader = {};  // for the conditions of the rule or loop that is being compiled
+  Reads policy_reads = {};      // of the policy's matchConditions
 
   // The `context` of the rule, of a loop or of a target, which stands at `path`.
   ContextEntries Entries(const doc::Value& holder, const std::string& path) {
@@ -69,6 +70,10 @@ std::unique_ptr<const Check> CompileManifests(const doc::Value& manifests, Compi
 
 // `validation rule 'r' passed.`
 RuleResult Passed(const RuleRun& run);
+
+// Tells the user what to change, in parentheses after the message of a failure. It does nothing if
+// `advice` is empty, or the result is no failure.
+void AddAdvice(std::string_view advice, const RuleRun& run, RuleResult& out);
 
 // A value as people see it beside a failure: shortened JSON, in the arena.
 std::string_view Shown(const doc::Value& value, base::Arena& arena);

@@ -347,10 +347,10 @@ class ImagesRun {
 class VerifyImagesBody final : public RuleBody {
  public:
   VerifyImagesBody(std::span<const model::ImageCheck> entries, const Value& extractors,
-                   base::Arena& arena)
+                   const CompileContext& compile)
       : extractors_(extractors) {
     for (const model::ImageCheck& entry : entries)
-      entries_.emplace_back(entry.value, entry.path, arena);
+      entries_.emplace_back(entry.value, entry.path, compile.reader, compile.arena);
   }
 
   void Run(RuleRun& run, RuleResults& out) const override {
@@ -378,7 +378,7 @@ std::unique_ptr<const RuleBody> CompileVerifyImages(const model::Rule& rule,
                                                     CompileContext& compile) {
   const Value* extractors = doc::Member(rule.written, "imageExtractors");
   return std::make_unique<VerifyImagesBody>(
-      rule.images, extractors == nullptr ? Value::Null() : *extractors, compile.arena);
+      rule.images, extractors == nullptr ? Value::Null() : *extractors, compile);
 }
 
 }  // namespace portcullis::policy::kyverno::classic
