@@ -123,6 +123,12 @@ const std::string* Comparison::Take(const Identity& id, const Observation& obser
   return &entry->reason;
 }
 
+Identity InFormerField(Identity id, const Observation& observed) {
+  id.field = observed.former_field;
+  id.value.clear();
+  return id;
+}
+
 bool Comparison::Accept(const Identity& id, const Observation& observed, const Fallback& fallback) {
   const std::string* reason = Take(id, observed);
   if (reason == nullptr && observed.former_digests) {
@@ -133,12 +139,8 @@ bool Comparison::Accept(const Identity& id, const Observation& observed, const F
     }
     if (reason != nullptr && observed.on_former_digest) observed.on_former_digest();
   }
-  if (reason == nullptr && !observed.former_field.empty()) {
-    Identity former = id;
-    former.field = observed.former_field;
-    former.value.clear();
-    reason = Take(former, observed);
-  }
+  if (reason == nullptr && !observed.former_field.empty())
+    reason = Take(InFormerField(id, observed), observed);
   if (reason == nullptr && fallback && !Has(id) && !IsRecordedByCommand(id)) reason = fallback(id);
   Entry& seen =
       observed_.try_emplace(id, Entry{.id = id, .scope = scope_, .count = 0}).first->second;

@@ -47,10 +47,13 @@ struct Observation {
   std::function<std::vector<std::string>()> former_digests = {};
   // Called if an entry with one of the `former_digests` accepts the problem.
   std::function<void()> on_former_digest = {};
-  // The absent field that earlier Portcullis versions blamed for the problem, if they blamed
-  // another than `id.field`. An entry with it accepts the problem too, and an update replaces it.
+  // Another field under which a stored entry may list this problem, without a value. Such an entry
+  // accepts the problem too, and an update replaces it.
   std::string_view former_field = {};
 };
+
+// Returns `id` as an entry has it that lists the problem under `observed.former_field`.
+Identity InFormerField(Identity id, const Observation& observed);
 
 class Comparison {
  public:

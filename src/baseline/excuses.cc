@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "autogen/controllers.h"
 #include "base/count_text.h"
 #include "base/join.h"
 #include "base/output_file.h"
@@ -23,6 +24,14 @@ std::size_t CountIn(const std::vector<Entry>& entries, Section section) {
   for (const Entry& entry : entries)
     count += entry.id.section == section ? static_cast<std::size_t>(entry.count) : 0;
   return count;
+}
+
+// A classic rule for Pods reports a workload's own namespace, but stored baselines and inline
+// ignores may name the namespace of its Pod template. Returns that path, or "" for other findings.
+std::string TemplateNamespaceFor(const Finding& finding, std::string_view kind) {
+  if (finding.path != "metadata.namespace" || !finding.rule.starts_with("autogen-")) return {};
+  const auto group = kind == "CronJob" ? autogen::Group::kCronJobs : autogen::Group::kDefaults;
+  return autogen::JoinSteps(group, ".") + "metadata.namespace";
 }
 
 }  // namespace
@@ -141,9 +150,10 @@ bool Excuses::HasEarlierEntries(const std::string& policy) const {
 const std::string* Excuses::IgnoreFor(const Finding& finding) {
   if (!options_.allow_ignores) return nullptr;
   const std::string* reason = ignores_.ReasonFor(finding.policy, finding.rule, finding.path);
-  return reason != nullptr || finding.former_field.empty()
-             ? reason
-             : ignores_.ReasonFor(finding.policy, finding.rule, finding.former_field);
+  if (reason != nullptr) return reason;
+  const std::string in_template = TemplateNamespaceFor(finding, document_.kind);
+  return in_template.empty() ? nullptr
+                             : ignores_.ReasonFor(finding.policy, finding.rule, in_template);
 }
 
 std::string Excuses::Conclude(Match match, const Identity& id,
@@ -181,12 +191,13 @@ std::string Excuses::ReasonFor(const Finding& finding, const doc::Value& object,
   const Identity id = IdentityOf(finding, object);
   if (!finding.is_detail) ++findings_;
   if (!finding.is_detail && finding.is_error) ++errors_;
+  const std::string in_template = TemplateNamespaceFor(finding, document_.kind);
   const Observation observed{
       .id = id,
       .releases = deployers_.of_form,
       .is_release_gone = [this](const Identity& entry) { return IsReleaseGone(entry); },
       .former_digests = finding.former_digests,
-      .former_field = finding.former_field};
+      .former_field = in_template};
   const Match match = old_->Observe(*comparison_, observed, old);
   if (match != Match::kNew) return Conclude(match, id, {});
   std::vector<std::string> others = comparison_->OtherSources(id);
@@ -197,10 +208,11 @@ std::string Excuses::ReasonFor(const Finding& finding, const doc::Value& object,
 }
 
 Identity Excuses::EarlierIdentityOf(const Finding& finding) const {
+  const std::string in_template = TemplateNamespaceFor(finding, document_.kind);
   return {.check = std::string(finding.policy),
           .part = std::string(finding.rule),
           .object = name_,
-          .field = StablePath(document_.root, finding.path),
+          .field = in_template.empty() ? StablePath(document_.root, finding.path) : in_template,
           .digest = finding.digest,
           .source = source_};
 }
@@ -209,7 +221,9 @@ std::string Excuses::EarlierReasonFor(const Finding& finding, bool is_error) {
   if (const std::string* reason = IgnoreFor(finding)) return *reason;
   if (options_.baseline.empty()) return {};
   Identity id = EarlierIdentityOf(finding);
-  if (id.digest.empty() || is_error) id.value = ValueDigest(document_.root, finding.path);
+  const bool has_value = TemplateNamespaceFor(finding, document_.kind).empty();
+  if (has_value && (id.digest.empty() || is_error))
+    id.value = ValueDigest(document_.root, finding.path);
   const Match match = old_->searched_findings().Covers(id, finding.is_detail, is_error);
   return Conclude(match, id,
                   match == Match::kNew ? old_->searched_findings().OtherSources(id)

@@ -58,7 +58,6 @@ struct Finding {
   bool is_error = false;   // the rule could not be evaluated
   // Returns the digests that earlier Portcullis versions gave this finding (Observation).
   std::function<std::vector<std::string>()> former_digests = {};
-  std::string former_field = {};  // see Observation
 };
 
 class Excuses : private Coverage {

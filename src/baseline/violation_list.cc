@@ -288,7 +288,8 @@ class RepairSearch {
       // The check has rejected a whole item of this list, so it does check the list.
       const doc::PathView list = repair.path.first(repair.path.size() - 1);
       if (repair.removes_item() && StartsWith(leaf, list)) return true;
-      // A rule for Pods reads the namespace in a Pod template's metadata from the workload.
+      // A rule for Pods that reads the namespace counts as reading the Pod template's metadata, but
+      // it gets the value from the workload.
       if (leaf.back().key == "metadata" && NamesTheObject(repair.path) &&
           repair.path.back().key == "namespace")
         return true;

@@ -73,8 +73,12 @@ class Namespace(Admission):
         self.write("p.yaml", classic("p", validate=deny(f"{{{{ {NAMESPACE} || '' }}}}", "NotEquals", "infra")))
         self.write("r.yaml", workloads("shop")[1])
         entry = {"policy": "p", "rule": "autogen-main", "resource": "Deployment/shop/web", "source": "r.yaml"}
-        self.write("b.yaml", {"version": 4, "findings": [entry | {"path": "spec.template.metadata.namespace"}]})
+        findings = [entry | {"path": "spec.template.metadata.namespace"}]
         self.cli("apply p.yaml -r r.yaml", 1)
+        for version in 2, 3:
+            self.write("b.yaml", {"version": version, "findings": findings})
+            self.cli("apply p.yaml -r r.yaml --baseline b.yaml", 0)
+        self.write("b.yaml", {"version": 4, "findings": findings})
         self.cli("apply p.yaml -r r.yaml --baseline b.yaml --strict", 0)
         self.cli("apply p.yaml -r r.yaml --baseline b.yaml --update-baseline", 0)
         self.assertIn("path: metadata.namespace", self.read("b.yaml"))
@@ -86,6 +90,16 @@ class Namespace(Admission):
         ignored = self.read("r.yaml").replace("    metadata:", "    metadata:  # portcullis:ignore p because it moves")
         self.write("r.yaml", ignored)
         self.cli("apply p.yaml -r r.yaml --allow-ignores --strict", 0)
+
+    def test_an_ignore_on_the_template_does_not_cover_the_namespace_under_a_rule_for_workloads(self):
+        self.write("p.yaml", classic("p", "Deployment", validate=deny(f"{{{{ {NAMESPACE} }}}}", "NotEquals", "infra")))
+        self.write("r.yaml", workloads("shop")[1])
+        ignored = self.read("r.yaml").replace("    metadata:", "    metadata:  # portcullis:ignore p because it moves")
+        self.write("r.yaml", ignored)
+        for version in 3, 4:
+            entry = {"policy": "p", "rule": "main", "resource": "Deployment/shop/web", "source": "r.yaml"}
+            self.write("b.yaml", {"version": version, "findings": [entry | {"path": "spec.replicas"}]})
+            self.cli("apply p.yaml -r r.yaml --allow-ignores --baseline b.yaml", 1, "unused ignore")
 
     def test_a_pattern_for_the_namespace_keeps_its_warning(self):
         self.write("p.yaml", classic("p", validate={"pattern": {"metadata": {"namespace": "!default"}}}))

@@ -71,6 +71,8 @@ class OldFormats::Search {
   const OldIdentities& Identities() {
     if (!identities_.version_3.empty()) return identities_;
     identities_.version_3 = {observed_.id};
+    if (!observed_.former_field.empty())
+      identities_.version_3.push_back(InFormerField(observed_.id, observed_));
     if (!identities_at_) return identities_;
     for (const Hiding hiding : {Hiding::kAll, Hiding::kValues, Hiding::kNothing}) {
       OldIdentities some = identities_at_(hiding);

@@ -71,14 +71,6 @@ Value WithAllKeysInData(const Value& secret, base::Arena& arena) {
   return doc::WithEntry(arena, secret, "data", keys.Build(arena));
 }
 
-// Up to 0.10, a classic rule for Pods read a workload's namespace from its Pod template, and
-// baselines have stored that path. Returns "" for any other field.
-std::string FormerFieldOf(const std::string& path, const Value& workload) {
-  return path == "metadata.namespace"
-             ? doc::RenderPath(TemplatePathOf(workload, "Pod")) + "." + path
-             : std::string();
-}
-
 }  // namespace
 
 Value FindingFilter::Recordable(const Value& object) {
@@ -293,8 +285,7 @@ FindingFilter::Judgement FindingFilter::Judge(const policy::ResultRow& failed) {
               .path = path,
               .value = baseline::DigestOfValue(violation, object, reads.object),
               .is_detail = is_detail,
-              .is_error = failed.outcome == policy::Outcome::kError,
-              .former_field = FormerFieldOf(path, document_->root)};
+              .is_error = failed.outcome == policy::Outcome::kError};
     };
     const bool is_reported =
         path == failed.path || path == failed.stable_path() || violations.size() == 1;
