@@ -64,7 +64,7 @@ class Admission(Scenario):
 
     def converted(self, policy, flags=""):
         self.write("classic.yaml", policy)
-        return self.cli(f"convert classic.yaml --max-objects 300 {flags}", 0)
+        return self.cli(f"convert classic.yaml {flags}", 0)
 
     def forms_of(self, policy):
         """Returns a classic policy, and what `convert` makes of it for each target."""

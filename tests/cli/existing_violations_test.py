@@ -12,9 +12,7 @@ IN_SHOP = [{"key": "{{ request.namespace }}", "operator": "Equals", "value": "sh
 CHECKS = [
     {
         "deny": {
-            "conditions": {
-                "all": [{"key": "{{ request.object.spec.hostPID }}", "operator": "Equals", "value": True}]
-            }
+            "conditions": {"all": [{"key": "{{ request.object.spec.hostPID }}", "operator": "Equals", "value": True}]}
         }
     },
     {"pattern": {"spec": {"hostPID": False}}},

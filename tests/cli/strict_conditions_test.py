@@ -195,12 +195,18 @@ class StoredLists(Admission):
         )
 
     def test_a_large_number_is_found_in_a_parsed_list(self):
-        for value in LISTED, "{{ parse_json(lists.data.allowed)[] }}":
-            policy = classic("p", context=LISTS, validate=deny("{{ request.object.spec.priority }}", "AnyIn", value))
-            for form in policy, self.converted(policy):
-                documents = [form, stored(allowed="[1, 1000680000]")]
-                verdicts = [self.admits(documents, in_shop(pod(priority=number))) for number in (2, 1000680000)]
-                self.assertEqual(verdicts, [True, False], form)
+        listed, flattened = (
+            classic("p", context=LISTS, validate=deny("{{ request.object.spec.priority }}", "AnyIn", value))
+            for value in (LISTED, "{{ parse_json(lists.data.allowed)[] }}")
+        )
+        # `[]` forgives a text that is not JSON, but CEL does not. So `convert` declines that policy, unless its search
+        # is too short to meet such a text.
+        self.write("flattened.yaml", flattened)
+        self.cli("convert flattened.yaml", 1, "the conversion differs from the original")
+        for form in listed, self.converted(listed), flattened, self.converted(flattened, "--max-objects 1"):
+            documents = [form, stored(allowed="[1, 1000680000]")]
+            verdicts = [self.admits(documents, in_shop(pod(priority=number))) for number in (2, 1000680000)]
+            self.assertEqual(verdicts, [True, False], form)
 
     def test_a_text_with_numbers_is_that_list(self):
         def serving(port):
