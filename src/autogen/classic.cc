@@ -201,7 +201,8 @@ bool IsExpanded(const Value& rule) {
 
 // ---- one rule -----------------------------------------------------------------------------------
 
-// Returns true if `rest`, the text behind `metadata` in JMESPath or CEL, selects the namespace.
+// Returns true if `rest`, the text that follows `metadata` in JMESPath or CEL, selects the
+// namespace.
 bool SelectsNamespace(std::string_view rest) {
   constexpr std::string_view kSpellings[] = {
       ".namespace",    ".\"namespace\"", ".?namespace",     ".__namespace__",  ".?__namespace__",

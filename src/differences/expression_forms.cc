@@ -102,14 +102,9 @@ Texts RequiredBy(std::string_view text) {
   return out;
 }
 
-bool HasVariables(std::string_view text) {
-  return std::ranges::any_of(variables::ScanText(text).pieces,
-                             [](const variables::Piece& piece) { return !piece.hole.empty(); });
-}
-
 Texts FormsOf(std::string_view key, const Value& value) {
   Texts out;
-  if (HasVariables(key)) out.insert("inKey");
+  if (variables::HasHoles(key)) out.insert("inKey");
   AddForms(variables::ScanText(key).pieces, false, out);
   if (value.is_string())
     AddForms(variables::ScanText(value.as_string()).pieces, key == "jmesPath" || key == "list",

@@ -11,8 +11,6 @@
 
 namespace portcullis::differences {
 
-bool HasVariables(std::string_view text);
-
 // Returns the fields that the `{{ }}` variables in `text` select without a default, and which must
 // therefore exist.
 analysis::Texts RequiredBy(std::string_view text);

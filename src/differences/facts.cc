@@ -28,6 +28,7 @@
 #include "policy/kyverno/classic/mutate.h"
 #include "policy/kyverno/common/ttl.h"
 #include "schema/schema.h"
+#include "variables/scan.h"
 #include "world/hints/provable_mistakes.h"
 #include "world/policy_reads.h"
 
@@ -51,8 +52,9 @@ struct Scoped {
   Texts controllers = {};  // the Pod controllers that autogen adds
   bool is_refused = false;
   bool mutates_templates = false;
-  bool reads_namespace = false;       // see autogen::RuleOrigin
-  bool has_missed_selection = false;  // likewise
+  // autogen::RuleOrigin explains these two members.
+  bool reads_namespace = false;
+  bool has_missed_selection = false;
 
   std::string_view metadata(std::string_view field) const {
     return FieldOf(rule.document, "metadata").StringAt(field);
@@ -220,7 +222,7 @@ bool GeneratesCustomResources(const Rule& rule) {
   const auto is_custom = [](std::string_view api_version, std::string_view kind) {
     const std::string both = std::string(api_version).append(kind);
     return !api_version.empty() && !kind.empty() && analysis::IsKnown(both) &&
-           !HasVariables(both) &&
+           !variables::HasHoles(both) &&
            schema::TypeTable::Builtin().PreferredKind(schema::ParseApiVersion(api_version).group,
                                                       kind) == nullptr;
   };
@@ -335,7 +337,7 @@ class FactWriter {
       const std::string below = (path.empty() ? "" : path + "/") + doc::EscapePointerToken(key.key);
       const auto add = [&](const Value& value, bool is_item) {
         const bool has_variables =
-            is_classic && value.is_string() && HasVariables(value.as_string());
+            is_classic && value.is_string() && variables::HasHoles(value.as_string());
         out.Add(Map({{"path", Text(below)},
                      {"key", Text(key.key)},
                      {"anchor", Text(kAnchors[static_cast<std::size_t>(key.anchor)])},

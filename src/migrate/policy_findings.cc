@@ -185,9 +185,7 @@ void AddDifference(std::string_view id, std::string subject, std::string object,
 void FindTemplates(const Value& config_map, const std::vector<world::Reader>& readers,
                    Findings& findings) {
   const auto has_variable = [](const doc::MapEntry& entry) {
-    return entry.value.is_string() &&
-           std::ranges::any_of(variables::ScanText(entry.value.as_string()).pieces,
-                               [](const variables::Piece& piece) { return !piece.hole.empty(); });
+    return entry.value.is_string() && variables::HasHoles(entry.value.as_string());
   };
   if (std::ranges::none_of(MapAt(config_map, "data").as_map(), has_variable)) return;
   for (const world::Reader& reader : readers)

@@ -64,11 +64,12 @@ class Comparison {
     for (const doc::MapEntry& entry : pattern.as_map()) {
       const AnchoredKey key = ReadAnchor(entry.key.as_string());
       bool has_match = false;
-      for (const doc::MapEntry& own : found.as_map()) {
-        if (!HasWildcard(key.key)) break;
-        if (!MatchWildcard(key.key, own.key.as_string())) continue;
-        has_match = true;
-        Below(std::string(own.key.as_string()), entry.value, own.value, key.anchor);
+      if (HasWildcard(key.key)) {
+        for (const doc::MapEntry& own : found.as_map()) {
+          if (!MatchWildcard(key.key, own.key.as_string())) continue;
+          has_match = true;
+          Below(std::string(own.key.as_string()), entry.value, own.value, key.anchor);
+        }
       }
       if (has_match) continue;
       const Value* member = found.Find(key.key);

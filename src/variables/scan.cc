@@ -242,4 +242,9 @@ ScannedText ScanText(std::string_view text) {
   return Scanner(text).Run();
 }
 
+bool HasHoles(std::string_view text) {
+  return std::ranges::any_of(ScanText(text).pieces,
+                             [](const Piece& piece) { return !piece.hole.empty(); });
+}
+
 }  // namespace portcullis::variables

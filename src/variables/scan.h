@@ -45,6 +45,9 @@ struct ScannedText {
 // `\{{` becomes `{{` in the text that stays.
 ScannedText ScanText(std::string_view text);
 
+// Returns true if `text` has a `{{ }}` that is not escaped.
+bool HasHoles(std::string_view text);
+
 }  // namespace portcullis::variables
 
 #endif  // PORTCULLIS_VARIABLES_SCAN_H_

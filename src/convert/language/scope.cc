@@ -83,8 +83,7 @@ Cases UserInfo() {
 // Returns CEL for part `index` of the username `system:serviceaccount:NAMESPACE:NAME`. It gives ""
 // for other users.
 Cases ServiceAccountPart(std::int64_t index) {
-  const Expr user = OrValue(
-      Select(Select(Name("request"), "userInfo"), "username", true, Type::kString), Text(""));
+  const Expr user = RequestUsername();
   const Expr part = Index(Method(user, "split", {Text(":")}), Int(index), Type::kString);
   return Always(If(Test(user, "matches", Text("^system:serviceaccount:.*:")), part, Text("")),
                 Shape::OfName());
@@ -236,6 +235,11 @@ Cases Scope::Find(const std::string& name, bool in_braces) const {
   // An unknown variable is missing. An example is the `""` in `a || ""`, which JMESPath reads as a
   // name and not as a string.
   return Always(State::kMissing);
+}
+
+Expr RequestUsername() {
+  return OrValue(Select(Select(Name("request"), "userInfo"), "username", true, Type::kString),
+                 Text(""));
 }
 
 }  // namespace portcullis::convert

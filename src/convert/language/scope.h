@@ -159,6 +159,9 @@ class Scope {
   std::shared_ptr<const ConditionReader> reader_ = std::make_shared<const ConditionReader>();
 };
 
+// Returns CEL for the name of the requesting user, which is "" if the request has none.
+Expr RequestUsername();
+
 bool HasVariables(const doc::Value& value);
 // Returns the text that a value has inside a longer string. Anything but a string becomes JSON.
 Cases Spliced(const Cases& value);

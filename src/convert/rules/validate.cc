@@ -209,10 +209,8 @@ class ValidateConverter {
   Expr MayTolerateRequester() const {
     namespace classic = policy::kyverno::classic;
     if (!classic::DeniesRequester(rule_.decoded, source_.spec)) return Bool(true);
-    const Expr user = OrValue(
-        Select(Select(Name("request"), "userInfo"), "username", true, Type::kString), Text(""));
     const std::string components = "^(" + base::Join(classic::kComponentUserPrefixes, "|") + ")";
-    return Or(Test(user, "matches", Text(components)),
+    return Or(Test(RequestUsername(), "matches", Text(components)),
               Has(Select(Select(Name("oldObject"), "metadata"), "deletionTimestamp", true)));
   }
 

@@ -30,7 +30,7 @@ namespace classic = policy::kyverno::classic;
 
 constexpr std::size_t kMostProvableMistakes = 100;
 
-// Returns true if `owner` has the list `name`, but without any item or value.
+// Returns true if `owner` has the field `name`, and its value is null or an empty list.
 bool HasEmptiedList(const Value& owner, std::string_view name) {
   return owner.is_map() && owner.Find(name) != nullptr && doc::Items(owner, name).empty();
 }
@@ -53,9 +53,7 @@ bool HasExceptionConditions(const Value& spec) {
 }
 
 bool IsTextWithVariable(const Value& value) {
-  return value.is_string() &&
-         std::ranges::any_of(variables::ScanText(value.as_string()).pieces,
-                             [](const variables::Piece& piece) { return !piece.hole.empty(); });
+  return value.is_string() && variables::HasHoles(value.as_string());
 }
 
 // A rule compares its patterns with the full reference, which always has a tag or a digest. The

@@ -71,10 +71,6 @@ class ConditionReader {
   // Returns the reader for the conditions that an attestation must meet.
   ConditionReader InAttestation() const { return {Effect::kExcuses, origins_}; }
 
-  Effect effect() const { return effect_; }
-  // The origins are unknown, and so empty, for a rule that only selects.
-  const ValueOrigins& origins() const { return origins_; }
-
   ConditionReading Read(const doc::Value& condition) const;
 
  private:

@@ -116,7 +116,8 @@ bool IsSkippedVariant(const Policy& policy, const Rule& rule, RequestContext& co
   using Effect = autogen::GeneratedRule::Effect;
   if (!rule.computed.generated) return false;
   const bool checks = rule.kind == RuleKind::kValidate || rule.kind == RuleKind::kVerifyImages;
-  // Kyverno has written another value for the namespace, so correcting it must not start a rollout.
+  // A stored template may hold what Kyverno computed without the namespace. Correcting that value
+  // must not start a rollout.
   const Effect mutates = rule.computed.reads_namespace ? Effect::kMutatesChanges : Effect::kMutates;
   const Effect otherwise = rule.kind == RuleKind::kMutate ? mutates : Effect::kTriggers;
   return SkipsGeneratedRule({.group = rule.computed.group,

@@ -22,18 +22,17 @@
 namespace portcullis::policy::kyverno::classic {
 
 struct Origin {
-  // These members say what the text of the value may be made of.
-  bool request = false;
-  bool new_object = false;  // the part of the request that its sender writes
-  bool lookup = false;
-  bool config_map = false;        // a lookup of a ConfigMap
-  bool written_wildcard = false;  // a `*` or `?` in the policy itself
-  bool has_default = false;       // a `||` or a variable's `default`
-  std::string default_text = {};  // that default, if it is a constant string
+  bool request = false;           // The value may have text from the request.
+  bool new_object = false;        // The value may have text from `request.object`.
+  bool lookup = false;            // The value may have text from a lookup.
+  bool config_map = false;        // That lookup may be of a ConfigMap.
+  bool written_wildcard = false;  // The policy itself puts a `*` or `?` into the value.
+  bool has_default = false;       // The value has a default, from `||` or a variable's `default`.
+  std::string default_text = {};  // This is that default, if it is a constant string.
 
   // These members say what the value depends on, also through a filter, a comparison or a lookup.
   bool depends_on_requester = false;
-  bool depends_on_content = false;  // any field of the object but its kind, name and namespace
+  bool depends_on_content = false;  // The kind, name and namespace do not count as content.
 
   Origin& operator|=(const Origin& other);
   // Returns the origin of a value that depends on this one, but contains none of its text.
