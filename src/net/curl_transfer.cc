@@ -52,6 +52,7 @@ void KeepHeader(std::string_view line, HttpResponse& response) {
         {"www-authenticate:", &response.challenges},
         {"link:", &response.links},
         {"content-type:", &response.content_type},
+        {"date:", &response.date},
         {"docker-content-digest:", &response.content_digest}}) {
     if (!go::EqualFold(line.substr(0, name.size()), name)) continue;
     kept->append(kept->empty() ? "" : ", ").append(go::TrimSpace(line.substr(name.size())));

@@ -69,12 +69,13 @@ struct HttpResponse {
   std::string body;
   std::string error;            // why the response is missing or incomplete
   bool is_unreachable = false;  // no connection was made, so nothing was sent
-  // The next five fields hold response headers. Repeated headers are joined by commas.
+  // The next six fields hold response headers. Repeated headers are joined by commas.
   std::string location = {};
   std::string challenges = {};  // WWW-Authenticate
   std::string links = {};
   std::string content_type = {};
   std::string content_digest = {};  // Docker-Content-Digest
+  std::string date = {};            // the server's time, as in "Sat, 09 Jan 2027 00:41:18 GMT"
   bool has_retry_after = false;
   bool is_cut_off = false;    // the connection was closed or reset before the response was complete
   bool is_too_large = false;  // the body exceeded HttpRequest::max_buffered
