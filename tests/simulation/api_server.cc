@@ -1,7 +1,9 @@
 #include "api_server.h"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
+#include <ctime>
 #include <set>
 #include <utility>
 
@@ -108,6 +110,14 @@ Value ApiServer::Parse(std::string_view json) {
 
 std::string_view ApiServer::Timestamp(std::int64_t seconds) {
   return arena_.CopyString(go::FormatRfc3339({seconds, 0, 0}));
+}
+
+std::string ApiServer::Date() {
+  const std::time_t now = std::time(nullptr);
+  std::tm parts{};
+  std::array<char, 32> text{};
+  return {text.data(), std::strftime(text.data(), text.size(), "%a, %d %b %Y %H:%M:%S GMT",
+                                     gmtime_r(&now, &parts))};
 }
 
 Value ApiServer::Find(const std::string& key) const {
@@ -406,7 +416,7 @@ Response ApiServer::Create(const Request& request, const Selection& selection) {
   const ApiResource& resource = *selection.resource;
   Value object = Normalized(selection, Parse(request.body));
   // An object gets its managedFields before mutating admission, and its creationTimestamp after it.
-  const std::int64_t arrival = background::NowSeconds();
+  const std::int64_t arrival = std::time(nullptr);
   const Mutated mutated = mutate ? mutate(object) : Mutated{object};
   object = mutated.object;
   const std::string_view name = MetadataField(object, "name");

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <ctime>
 #include <deque>
 #include <functional>
 #include <map>
@@ -94,6 +95,9 @@ class ApiServer {
   // Stores an object as it is, with its UID, resourceVersion and managedFields.
   void Load(const doc::Value& object);
 
+  // Returns the header `Date` of an answer that is sent now.
+  static std::string Date();
+
   // Null: it does not exist. `key` is as Write::Key.
   doc::Value Find(const std::string& key) const;
   const std::map<std::string, doc::Value>& objects() const { return objects_; }
@@ -138,7 +142,7 @@ class ApiServer {
                  doc::Value after, std::string_view written_at = {});
   doc::Value Shown(const Selection& selection, const doc::Value& object);
   Response Failure(int status, std::string_view reason, std::string_view name = {});
-  std::string_view Timestamp(std::int64_t seconds = background::NowSeconds());
+  std::string_view Timestamp(std::int64_t seconds = std::time(nullptr));
 
   base::Arena arena_;
   std::deque<background::ApiResource> resources_;  // writes point to them

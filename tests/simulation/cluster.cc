@@ -95,7 +95,8 @@ class Cluster::Transport final : public net::HttpTransport {
       call->response.error = "timed out";
       call->End();
     });
-    Replica& replica = cluster_.replicas_[static_cast<std::size_t>(replica_)];
+    Replica& replica = cluster_.CallerOf(*call);
+    const SeededScheduler::WallClock true_time(scheduler, nullptr);
     if (!http.new_connection && replica.silent_connections != 0 &&
         cluster_.now() < replica.silent_until) {
       --replica.silent_connections;
@@ -227,6 +228,7 @@ void Cluster::StartReplicas() {
       return [] { return true; };
     };
     scheduler_.Complete([&] {
+      const auto clock = ClockOf(replica);
       replica.runtime = std::make_unique<background::Runtime>(
           options,
           std::make_unique<background::ClusterClient>(
@@ -242,6 +244,7 @@ void Cluster::Stop(int number, bool is_graceful) {
   if (replica.runtime == nullptr) return;
   Note(Kind::kOutage);
   scheduler_.Complete([&] {
+    const auto clock = ClockOf(replica);
     // From now on it gets no admission requests.
     std::unique_ptr<background::Runtime> runtime = std::move(replica.runtime);
     if (is_graceful) {
@@ -262,6 +265,10 @@ void Cluster::StopReplicas() {
 void Cluster::StopPredicting() {
   predicts_kyverno_ = false;
   are_policies_stale_ = true;
+}
+
+void Cluster::SetClockOffset(int replica, std::chrono::milliseconds offset) {
+  replicas_[static_cast<std::size_t>(replica)].clock_offset = offset;
 }
 
 void Cluster::CutOff(int replica) {
@@ -361,6 +368,7 @@ void Cluster::StallPolicies(std::uint64_t milliseconds) {
 void Cluster::LoadPolicies(Replica& replica, bool catches_up) {
   if (now() < policies_stalled_until_ && !catches_up && replica.runtime != nullptr) return;
   const background::ViewPtr view = CurrentPolicies().view;
+  const auto clock = ClockOf(replica);
   if (std::exchange(replica.view, view) != view && replica.runtime != nullptr)
     replica.runtime->OnLoaded();
 }
@@ -456,6 +464,7 @@ bool Cluster::Record(const match::AdmissionRequest& request, const Policies& pol
   LoadPolicies(replica);  // a replica catches up when it meets a newer webhook
 
   // As server::Attempt does.
+  const auto clock = ClockOf(replica);
   static constexpr policy::Reconciling kMatchOnly{.match_only = true};
   engine::Options options;
   options.purpose = policy::Purpose::kBackground;
@@ -484,6 +493,10 @@ bool Cluster::Record(const match::AdmissionRequest& request, const Policies& pol
   return receipt->is_optional || receipt->load() == background::Recording::kStored;
 }
 
+Cluster::Replica& Cluster::CallerOf(const Call& call) {
+  return replicas_[static_cast<std::size_t>(call.request.replica)];
+}
+
 void Cluster::Receive(const std::shared_ptr<Call>& call) {
   Dice& dice = scheduler_.dice();
   const bool reads_trigger = call->request.method == "GET" &&
@@ -503,11 +516,13 @@ void Cluster::Receive(const std::shared_ptr<Call>& call) {
   }
   call->watch = server_.WatchOf(call->request);
   if (call->watch) {
+    call->response.date = ApiServer::Date();
     watches_.push_back(call);
     SendEvents(call);
     // The API server ends a watch on time, whatever it has not sent yet.
     scheduler_.After(call->watch->milliseconds, [this, call] {
-      if (replicas_[static_cast<std::size_t>(call->request.replica)].is_cut_off) return;
+      if (CallerOf(*call).is_cut_off) return;
+      const auto clock = ClockOf(CallerOf(*call));
       scheduler_.Cancel(call->timeout);
       call->response.status = 200;
       call->End();
@@ -528,9 +543,10 @@ void Cluster::Receive(const std::shared_ptr<Call>& call) {
 void Cluster::Answer(const std::shared_ptr<Call>& call, const Response& response) {
   Dice& dice = scheduler_.dice();
   const bool is_lost = faults_.lost_answers != 0 && dice.Chance(faults_.lost_answers);
-  scheduler_.After(1 + dice.Below(4 + faults_.lag / 20), [this, call, response, is_lost] {
-    const auto replica = static_cast<std::size_t>(call->request.replica);
-    if (call->has_ended || replicas_[replica].is_cut_off) return;
+  const std::uint64_t delay = 1 + dice.Below(4 + faults_.lag / 20);
+  scheduler_.After(delay, [this, call, response, is_lost, date = ApiServer::Date()] {
+    if (call->has_ended || CallerOf(*call).is_cut_off) return;
+    const auto clock = ClockOf(CallerOf(*call));
     scheduler_.Cancel(call->timeout);
     if (is_lost) {
       call->response.error = "connection reset";
@@ -538,6 +554,7 @@ void Cluster::Answer(const std::shared_ptr<Call>& call, const Response& response
       return call->End();
     }
     call->response.status = response.status;
+    call->response.date = date;
     call->response.body = json::ToString(response.object);
     call->End();
   });
@@ -549,10 +566,10 @@ void Cluster::SendEvents(const std::shared_ptr<Call>& call) {
   const std::uint64_t stall = std::max(stalled_until_[plural], now()) - now();
   scheduler_.After(stall + 1 + scheduler_.dice().Below(8 + faults_.lag), [this, call] {
     call->has_events_due = false;
-    if (call->has_ended || replicas_[static_cast<std::size_t>(call->request.replica)].is_cut_off)
-      return;
+    if (call->has_ended || CallerOf(*call).is_cut_off) return;
     call->response.status = 200;
     call->response.body += server_.Events(*call->watch);
+    const auto clock = ClockOf(CallerOf(*call));
     // The callback may cancel the call.
     if (const auto on_data = call->callbacks.on_data) on_data(call->response);
   });

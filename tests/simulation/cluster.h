@@ -96,6 +96,9 @@ class Cluster {
   // The last step of a migration, for the replicas that start from now on.
   void StopPredicting();
 
+  // From now on, the replica's wall clock is ahead of the API server's by `offset`, which may be
+  // negative. That lasts through restarts. Its monotonic clock is not affected.
+  void SetClockOffset(int replica, std::chrono::milliseconds offset);
   // Calls of the replica get no answer until Heal.
   void CutOff(int replica);
   // The replicas' idle connections swallow the next calls, while new connections work.
@@ -152,12 +155,18 @@ class Cluster {
   struct Replica {
     std::unique_ptr<background::Runtime> runtime;
     background::ViewPtr view;
+    std::chrono::milliseconds clock_offset{0};
     unsigned life = 0;  // counts its starts and stops
     bool is_cut_off = false;
     unsigned silent_connections = 0;  // how many idle connections would swallow a call
     std::uint64_t silent_until = 0;   // when those connections expire, in milliseconds
   };
 
+  // The code of a replica must run while the result exists.
+  SeededScheduler::WallClock ClockOf(const Replica& replica) {
+    return {scheduler_, &replica.clock_offset};
+  }
+  Replica& CallerOf(const Call& call);
   void OnWrite(const Write& write);
   const Policies& CurrentPolicies();
   void LoadPolicies(Replica& replica, bool catches_up = false);

@@ -5,6 +5,8 @@ This runs the checks against the API server in memory. tests/e2e/controllers/api
 """
 
 import base64
+import datetime
+import email.utils
 import json
 import pathlib
 import subprocess
@@ -23,13 +25,13 @@ POD = {"metadata": {"labels": {"a": "b"}}, "spec": {"containers": [{"name": "c",
 
 
 class Client:
-    """`send` takes a method, a target, a body and an Accept header, and returns the status and the text of the response."""
+    """`send` takes a method, a target, a body and an Accept header, and returns the status, the text and the Date header of the response."""
 
     def __init__(self, send, patience):
         self.send, self.patience = send, patience
 
     def call(self, method, target, body=None, accept="application/json"):
-        status, text = self.send(method, target, "" if body is None else json.dumps(body), accept)
+        status, text, _ = self.send(method, target, "" if body is None else json.dumps(body), accept)
         return status, json.loads(text)
 
     def must(self, method, target, body=None):
@@ -97,6 +99,16 @@ def test_a_name_gets_a_new_uid(api):
     assert first["metadata"]["uid"] != second["metadata"]["uid"] and version(first) < version(second)
     assert api.call("PUT", MAPS + "/uid", first)[0] == 409
     assert api.call("DELETE", MAPS + "/uid", {"preconditions": {"uid": first["metadata"]["uid"]}})[0] == 409
+
+
+def test_an_answer_is_dated_by_the_clock_of_the_timestamps(api):
+    made = api.create(MAPS, "dated")
+    created = datetime.datetime.fromisoformat(made["metadata"]["creationTimestamp"])
+    for target in ("/dated", "/missing", f"?watch=1&timeoutSeconds=1&resourceVersion={version(made)}"):
+        date = api.send("GET", MAPS + target, "", "application/json")[2]
+        sent = email.utils.parsedate_to_datetime(date)
+        assert date == email.utils.format_datetime(sent, usegmt=True)
+        assert 0 <= (sent - created).total_seconds() <= 1 + api.patience
 
 
 def test_an_old_version_conflicts(api):
@@ -283,7 +295,7 @@ def main():
                 flush=True,
             )
             answer = json.loads(server.stdout.readline())
-            return answer["status"], answer.get("body", "")
+            return answer["status"], answer.get("body", ""), answer["date"]
 
         found = dict(results(Client(send, patience=0)))
     for method, target in (

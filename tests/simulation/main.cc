@@ -46,7 +46,7 @@ int Serve() {
     const std::string body = watch ? server.Events(*watch) : json::ToString(response.object);
     std::cout << json::ToString(doc::MapWithoutUnset(
                      server.arena(),
-                     {{"status", doc::Value::Int(response.status)}, {"body", body}}))
+                     {{"status", doc::Value::Int(response.status)}, {"body", body}, {"date", ApiServer::Date()}}))
               << std::endl;
     manager.Reconcile();
   }

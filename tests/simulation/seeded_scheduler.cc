@@ -74,13 +74,20 @@ SeededScheduler::~SeededScheduler() {
 
 SeededScheduler::EventId SeededScheduler::After(std::uint64_t milliseconds,
                                                 std::function<void()> event) {
-  return events_.emplace(EventId(now_ + milliseconds, ++serial_), std::move(event)).first->first;
+  auto on_its_clock = [this, offset = offset_, event = std::move(event)] {
+    const WallClock clock(*this, offset);
+    event();
+  };
+  const EventId id(now_ + milliseconds, ++serial_);
+  events_.emplace(id, std::move(on_its_clock));
+  return id;
 }
 
 void SeededScheduler::Start(std::function<void()> task) {
   Task& started = *tasks_.emplace_back(std::make_unique<Task>());
   started.body = std::move(task);
   started.until = now_ + (allows_late_starts_ && dice_.Chance(10) ? dice_.Below(50) : 0);
+  started.offset = offset_;
   started.stack = TakeStack();
   getcontext(&started.context);
   started.context.uc_stack = {.ss_sp = started.stack, .ss_flags = 0, .ss_size = kStackBytes};
@@ -99,11 +106,13 @@ void SeededScheduler::Block(const std::function<bool()>& is_done,
   if (running_ == nullptr) Abort("an event loop blocks");
   running_->is_done = &is_done;
   running_->until = milliseconds ? std::optional(now_ + *milliseconds) : std::nullopt;
+  running_->offset = offset_;
   swapcontext(&running_->context, &main_);
 }
 
 void SeededScheduler::Resume(std::size_t number) {
   running_ = tasks_[number].get();
+  const WallClock clock(*this, running_->offset);
   swapcontext(&main_, &running_->context);
   if (const Task* task = std::exchange(running_, nullptr); task->has_ended) {
     FreeStacks().push_back(task->stack);
@@ -165,8 +174,10 @@ extern "C" {
 
 int clock_gettime(clockid_t clock, timespec* out) noexcept {
   if (current_scheduler == nullptr) return static_cast<int>(syscall(SYS_clock_gettime, clock, out));
-  out->tv_sec = static_cast<std::time_t>(current_scheduler->now() / 1000);
-  out->tv_nsec = static_cast<long>(current_scheduler->now() % 1000 * 1'000'000);
+  const std::uint64_t now =
+      clock == CLOCK_REALTIME ? current_scheduler->WallTime() : current_scheduler->now();
+  out->tv_sec = static_cast<std::time_t>(now / 1000);
+  out->tv_nsec = static_cast<long>(now % 1000 * 1'000'000);
   return 0;
 }
 

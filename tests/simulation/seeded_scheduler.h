@@ -9,6 +9,7 @@
 
 #include <ucontext.h>
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -38,6 +39,22 @@ class SeededScheduler final : public background::Scheduler {
  public:
   using EventId = std::pair<std::uint64_t, std::uint64_t>;  // when it is due, and a serial number
 
+  // While it exists, the wall clock is ahead of the true time by `*offset`, or shows the true time
+  // if `offset` is null. The events and tasks that are started meanwhile keep that clock, so
+  // `offset` must outlive them. Monotonic clocks are not affected.
+  class WallClock {
+   public:
+    WallClock(SeededScheduler& scheduler, const std::chrono::milliseconds* offset)
+        : scheduler_(scheduler), outer_(std::exchange(scheduler.offset_, offset)) {}
+    ~WallClock() { scheduler_.offset_ = outer_; }
+    WallClock(const WallClock&) = delete;
+    WallClock& operator=(const WallClock&) = delete;
+
+   private:
+    SeededScheduler& scheduler_;
+    const std::chrono::milliseconds* const outer_;
+  };
+
   // `start` is in seconds since 1970. It also seeds the random values of policies and backoffs.
   SeededScheduler(std::uint64_t seed, std::int64_t start);
   ~SeededScheduler() override;
@@ -45,6 +62,10 @@ class SeededScheduler final : public background::Scheduler {
   SeededScheduler& operator=(const SeededScheduler&) = delete;
 
   std::uint64_t now() const { return now_; }  // milliseconds since 1970
+  // Returns what the wall clock of the running code shows, in milliseconds since 1970.
+  std::uint64_t WallTime() const {
+    return now_ + static_cast<std::uint64_t>(offset_ == nullptr ? 0 : offset_->count());
+  }
   Dice& dice() { return dice_; }
 
   // An event must not block.
@@ -68,6 +89,7 @@ class SeededScheduler final : public background::Scheduler {
     void* stack = nullptr;
     const std::function<bool()>* is_done = nullptr;  // what it waits for; null: only `until`
     std::optional<std::uint64_t> until;
+    const std::chrono::milliseconds* offset = nullptr;  // of its wall clock
     bool has_ended = false;
   };
 
@@ -79,6 +101,7 @@ class SeededScheduler final : public background::Scheduler {
   Dice dice_;
   bool allows_late_starts_ = true;
   std::uint64_t now_;
+  const std::chrono::milliseconds* offset_ = nullptr;  // of the running code's wall clock
   std::uint64_t serial_ = 0;
   std::uint64_t steps_now_ = 0;  // since the clock last moved
   std::map<EventId, std::function<void()>> events_;

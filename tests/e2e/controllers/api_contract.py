@@ -30,7 +30,7 @@ def send(method, target, body, accept):
             {"Authorization": "Bearer admintoken", "Accept": accept, "Content-Type": content_type},
         )
         response = connection.getresponse()
-        return response.status, response.read().decode()
+        return response.status, response.read().decode(), response.getheader("Date")
     finally:
         connection.close()
 
