@@ -44,9 +44,10 @@ int Serve() {
     std::optional<ApiServer::Watch> watch = server.WatchOf(request);
     const Response response = watch ? Response() : server.Handle(request);
     const std::string body = watch ? server.Events(*watch) : json::ToString(response.object);
-    std::cout << json::ToString(doc::MapWithoutUnset(
-                     server.arena(),
-                     {{"status", doc::Value::Int(response.status)}, {"body", body}, {"date", ApiServer::Date()}}))
+    std::cout << json::ToString(doc::MapWithoutUnset(server.arena(),
+                                                     {{"status", doc::Value::Int(response.status)},
+                                                      {"body", body},
+                                                      {"date", ApiServer::Date()}}))
               << std::endl;
     manager.Reconcile();
   }
