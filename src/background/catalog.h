@@ -234,9 +234,11 @@ class Catalog {
   // Returns true if the policy does nothing at admission.
   bool IsControllersOnly(const world::Reader& reader) const;
   // Returns what the webhooks must match to record requests for the enabled rules. A request is
-  // recorded if a watch cannot show what the rule reads.
+  // recorded if a watch cannot show what the rule reads. If `defaults_to_ignore` is true, only its
+  // annotation can make a GeneratingPolicy fail closed (analysis/failure_policy.h).
   std::vector<webhooks::PolicyNeed> RecordingNeeds(const controllers::Selection& enabled,
-                                                   world::Builder& builder) const;
+                                                   world::Builder& builder,
+                                                   bool defaults_to_ignore) const;
 
  private:
   void AddPolicy(const policy::FamilySet& set, std::size_t number,

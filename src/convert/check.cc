@@ -337,7 +337,7 @@ std::set<DifferenceNote> DifferencesFromKyverno(std::span<const doc::Value> orig
   // These known differences are left out, because the converter has a more exact note for each.
   std::set<std::string_view> left_out = {"list-order", "repeated-items", "opt-in-labels"};
   // These differences concern webhooks, and change no policy's verdict.
-  left_out.insert({"deletions-in-outages", "housekeeping-in-outages"});
+  left_out.insert({"creations-in-outages", "deletions-in-outages", "housekeeping-in-outages"});
   if (std::ranges::any_of(converted, autogen::SparesControllers)) left_out.insert("workload-skips");
   const std::vector<differences::Match> before = kFinder.Find(originals, arena).value_or({});
   const std::vector<differences::Match> after = kFinder.Find(converted, arena).value_or({});

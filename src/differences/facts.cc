@@ -5,6 +5,7 @@
 
 #include "analysis/deletions.h"
 #include "analysis/effects.h"
+#include "analysis/failure_policy.h"
 #include "analysis/random_values.h"
 #include "autogen/classic.h"
 #include "autogen/controllers.h"
@@ -375,12 +376,15 @@ class FactWriter {
       return Value::Bool(generates &&
                          (is_so(match::Operation::kDelete) || is_so(match::Operation::kUpdate)));
     };
+    const bool fails_closed =
+        !analysis::SplitByFailurePolicy(rule, /*defaults_to_ignore=*/false).fail.empty();
     return Map({{"synchronize", is_on("synchronize")},
                 {"existing", is_on("generateExisting")},
                 {"deletesSometimes", deletes(analysis::Deletes::kSometimes)},
                 {"deletesNever", deletes(analysis::Deletes::kNever)},
                 {"clock", Value::Bool(generates && rule.ReadsClock())},
                 {"requester", Value::Bool(generates && analysis::GeneratesRequester(rule))},
+                {"failsClosed", Value::Bool(fails_closed)},
                 {"customResources", Value::Bool(generates && GeneratesCustomResources(rule))}});
   }
 

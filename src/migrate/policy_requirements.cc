@@ -134,12 +134,14 @@ base::Result<std::vector<std::string>> MissingTriggerReads(const Survey& survey,
 
 void FindRequesterWarnings(const Survey& survey, Findings& findings) {
   if (PlansClientCa(survey)) return;
+  const mistakes::FailureFlags flags{.ignores_failures = survey.kyverno.IgnoresFailures(),
+                                     .kyverno_compat = true};
   for (const background::TriggerRule& trigger : survey.catalog().rules()) {
     if (!trigger.IsEnabled(survey.controllers)) continue;
     for (const analysis::Rule& rule : analysis::RulesOf(survey.DocumentOf(*trigger.policy))) {
       if (rule.name != trigger.name) continue;
-      for (const base::Error& one : mistakes::FindRequesterRisks(rule, trigger.CanGenerateRbac(),
-                                                                 survey.kyverno.IgnoresFailures()))
+      for (const base::Error& one :
+           mistakes::FindRequesterRisks(rule, trigger.CanGenerateRbac(), flags))
         findings.Note("requester", trigger.policy->Describe(),
                       one.path + ": " + one.message + " (" + one.hint + ")");
     }

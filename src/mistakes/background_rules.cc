@@ -1,11 +1,13 @@
 #include "mistakes/background_rules.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <utility>
 
 #include "analysis/analysis.h"
+#include "analysis/failure_policy.h"
 #include "analysis/random_values.h"
 #include "analysis/requests.h"
 #include "doc/accessors.h"
@@ -68,19 +70,23 @@ bool IsGeneratingPolicy(const analysis::Rule& rule) {
   return !IsClassicRule(rule) && rule.type == analysis::Type::kGenerate;
 }
 
-// Returns whether admission requests start this generate or mutate-existing rule, and are admitted
-// even if the webhook cannot record them.
-bool AdmitsUnrecordedRequests(const analysis::Rule& rule, bool ignores_failures) {
+// Which of the admission requests that start a rule are admitted if they cannot be recorded.
+enum class Unrecorded : std::uint8_t { kNone, kSome, kAll };
+
+Unrecorded AdmittedUnrecordedRequests(const analysis::Rule& rule, FailureFlags flags) {
+  if (IsGeneratingPolicy(rule)) {
+    const auto [fail, ignore] =
+        analysis::SplitByFailurePolicy(rule, flags.ignores_failures || flags.kyverno_compat);
+    if (ignore.empty()) return Unrecorded::kNone;
+    return fail.empty() ? Unrecorded::kAll : Unrecorded::kSome;
+  }
   const doc::Value spec = doc::MapAt(rule.document, "spec");
   const bool runs_for_requests =
       IsClassicRule(rule)
           ? doc::BoolAt(spec, "admission", true)
           : doc::BoolAt(doc::MapAt(spec, {"evaluation", "admission"}), "enabled", true);
-  if (!runs_for_requests) return false;
-  if (!IsGeneratingPolicy(rule))
-    return ignores_failures || model::DecodeSettings(spec).ignores_errors;
-  return doc::MapAt(rule.document, {"metadata", "annotations"})
-             .StringAt("portcullis/failure-policy", "Ignore") == "Ignore";
+  const bool ignores = flags.ignores_failures || model::DecodeSettings(spec).ignores_errors;
+  return runs_for_requests && ignores ? Unrecorded::kAll : Unrecorded::kNone;
 }
 
 bool GeneratesOrMutatesExisting(const analysis::Rule& rule) {
@@ -106,7 +112,7 @@ std::vector<base::Error> FindTimesInNames(const doc::Value& policy) {
 }
 
 std::vector<base::Error> FindRequesterRisks(const analysis::Rule& rule, bool can_generate_rbac,
-                                            bool ignores_failures) {
+                                            FailureFlags flags) {
   std::vector<base::Error> out;
   if (!GeneratesOrMutatesExisting(rule) || !ReadsRequester(rule)) return out;
   if (can_generate_rbac && RunsForMoreThanCreation(rule))
@@ -116,17 +122,22 @@ std::vector<base::Error> FindRequesterRisks(const analysis::Rule& rule, bool can
         "any client that reaches the webhook can get access by claiming somebody's update or "
         "deletion",
         "set `operations: [CREATE]`, or the chart value clientCA"));
-  if (AdmitsUnrecordedRequests(rule, ignores_failures)) {
+  if (const Unrecorded admitted = AdmittedUnrecordedRequests(rule, flags);
+      admitted != Unrecorded::kNone) {
+    const std::string limit = admitted == Unrecorded::kSome
+                                  ? " except for the creation of Namespaces and custom resources"
+                                  : "";
     std::string setting = "`failurePolicy: Fail`";
     if (IsGeneratingPolicy(rule)) {
       setting = "the annotation `portcullis/failure-policy: Fail`";
-    } else if (ignores_failures) {
+    } else if (flags.ignores_failures) {
       setting += " and remove the server's flag --ignore-failures";
     }
     out.push_back(RuleWarning(
         PathOfRule(rule),
-        "this rule reads the requester and its failure policy is Ignore, so it never runs for a "
-        "request that the webhook cannot check in time, as on a busy API server",
+        "this rule reads the requester and its failure policy is Ignore" + limit +
+            ", so it never runs for a "
+            "request that the webhook cannot check in time, as on a busy API server",
         "set " + setting +
             ", but the requests that it matches then fail during an outage of Portcullis; or set "
             "the chart value clientCA"));

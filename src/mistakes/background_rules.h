@@ -17,12 +17,17 @@ namespace portcullis::mistakes {
 // puts the time into the name of an object.
 std::vector<base::Error> FindTimesInNames(const doc::Value& policy);
 
+// The server's flags that change the failure policy of a rule.
+struct FailureFlags {
+  bool ignores_failures = false;  // --ignore-failures
+  bool kyverno_compat = false;    // --kyverno-compat
+};
+
 // Returns the warnings for a generate or mutate-existing rule that reads the requester, on a server
 // without --client-ca. A stranger can then pass for the sender of an update or deletion, and under
-// the failure policy Ignore a real request can be lost. `ignores_failures` is the server's flag
-// --ignore-failures.
+// the failure policy Ignore a real request can be lost.
 std::vector<base::Error> FindRequesterRisks(const analysis::Rule& rule, bool can_generate_rbac,
-                                            bool ignores_failures);
+                                            FailureFlags flags);
 
 // Returns a warning for each rule whose existing objects keep random values, although `after`
 // changes what the rule generates. It returns none if `before` is another policy.

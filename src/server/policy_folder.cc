@@ -409,8 +409,8 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
   std::erase_if(wanted_.refused, [&](const lookup::Unreadable& item) {
     return loaded.catalog->IsControllersOnly(item.reader);
   });
-  std::vector<webhooks::PolicyNeed> recordings =
-      loaded.catalog->RecordingNeeds(options_.controllers, builder);
+  std::vector<webhooks::PolicyNeed> recordings = loaded.catalog->RecordingNeeds(
+      options_.controllers, builder, options_.kyverno_compat || options_.ignores_failures);
   std::optional<webhooks::WebhookTarget> target;
   if (options_.target) target = loaded.settings->Completed(*options_.target);
   if (target && target->label_protection)

@@ -17,7 +17,7 @@ namespace {
 // Adds warnings about rules that rely on the requesting user, which a forged AdmissionReview could
 // fake.
 void AddRequesterRisks(const doc::Value& policy, const schema::TypeTable& types,
-                       bool ignores_failures, std::vector<std::string>& out) {
+                       mistakes::FailureFlags flags, std::vector<std::string>& out) {
   std::set<std::string, std::less<>> granting;
   for (background::TriggerRule& rule : background::ReadTriggerRules(policy)) {
     rule.generated_kinds = background::ResolveGeneratedKinds(rule.generated_kinds, types);
@@ -25,7 +25,7 @@ void AddRequesterRisks(const doc::Value& policy, const schema::TypeTable& types,
   }
   for (const analysis::Rule& rule : analysis::RulesOf(policy)) {
     for (const base::Error& one :
-         mistakes::FindRequesterRisks(rule, granting.contains(rule.name), ignores_failures))
+         mistakes::FindRequesterRisks(rule, granting.contains(rule.name), flags))
       out.push_back(webhooks::DiagnosticLine(one));
   }
 }
@@ -102,7 +102,10 @@ std::vector<std::string> PolicyWarnings(const match::AdmissionRequest& request,
     return ExceptionWarnings(document, settings.exceptions, generation);
   std::vector<std::string> out = ExceptionsWithWrongKind(policy, settings.exceptions, generation);
   if (!settings.tuning.authenticates_reviews)
-    AddRequesterRisks(policy, *generation.snapshot->types, settings.ignores_failures, out);
+    AddRequesterRisks(
+        policy, *generation.snapshot->types,
+        {.ignores_failures = settings.ignores_failures, .kyverno_compat = settings.kyverno_compat},
+        out);
   for (const base::Error& one : mistakes::FindValuesKeptByEdit(request.old_object, policy))
     out.push_back(webhooks::DiagnosticLine(one));
   return out;

@@ -212,6 +212,12 @@ GIVE_AWAY = {
         classic("p", "Namespace", exclude={"any": [{"clusterRoles": ["admin"]}]}, generate=SYNCHRONIZED)
     ],
     "irreplaceable-objects": [classic("p", "Namespace", generate=SYNCHRONIZED | {"kind": "PersistentVolumeClaim"})],
+    "creations-in-outages": [
+        with_spec(
+            generating(resourceRules=[POD_RULES["resourceRules"][0] | {"resources": ["namespaces"]}]),
+            matchConditions=[{"name": "user", "expression": "request.userInfo.username != 'admin'"}],
+        )
+    ],
     "existing-triggers-at-once": [generating(objectSelector={})],
     "versions-in-one-webhook": in_versions("v1", "v2"),
     "autogen-accesses": [validating("p", "!object['spec'].?hostPID.orValue(false)")],

@@ -353,7 +353,8 @@ const Cluster::Policies& Cluster::CurrentPolicies() {
   view->own_namespace = "portcullis";
   view->kyverno_compat = settings_.kyverno_compat;
   view->stops_predicting = !predicts_kyverno_;
-  out.webhooks = view->catalog->RecordingNeeds(EnabledControllers(), out.builder);
+  out.webhooks =
+      view->catalog->RecordingNeeds(EnabledControllers(), out.builder, settings_.kyverno_compat);
   out.view = std::move(view);
   return out;
 }

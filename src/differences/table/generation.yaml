@@ -145,6 +145,14 @@
   directions: [other-object]
   level: attention
   policy: rule.generation.synchronize && rule.generation.requester && (size(rule.operations) == 0 || '*' in rule.operations || 'CREATE' in rule.operations && 'UPDATE' in rule.operations)
+- id: creations-in-outages
+  about: A GeneratingPolicy reads the requester, and matches the creation of Namespaces or custom resources
+  peer: Kyverno admits the request, and generates nothing for it
+  what: If a GeneratingPolicy reads the requester, the Namespaces and custom resources that it names [cannot be created while Portcullis is down](reference/controller-reference/triggers.md#if-a-request-cannot-be-recorded). With `--kyverno-compat`, they are admitted as in Kyverno
+  reason: Nothing shows later who has created the trigger, so it would never get its objects, such as a NetworkPolicy
+  advice: "To admit them in every installation, annotate the policy with `portcullis/failure-policy: Ignore`"
+  directions: [denies-more]
+  policy: rule.generation.failsClosed && !rule.document.metadata.?annotations[?'portcullis/failure-policy'].hasValue()
 - id: stops-matching
   about: A synchronized object is no longer generated, for a reason that Kyverno does not act on
   peer: Kyverno does not react to some of these causes, and leaves the object as it is

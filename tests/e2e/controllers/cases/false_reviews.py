@@ -5,7 +5,7 @@ import uuid
 
 import stage
 from framework.installation import eventually
-from framework.objects import classic, mutating, thing
+from framework.objects import classic, mutating, rules, thing
 from stage import check
 
 from controllers.cases.common import (
@@ -256,6 +256,9 @@ def test_a_rule_that_can_lose_its_requester_gets_a_warning(site, ns):
     by = "{'by': request.userInfo.username}"
     check("a GeneratingPolicy", "`portcullis/failure-policy: Fail`" in advice(generating("by", ns, by)))
     check("not if it follows the advice", not advice(generating("by", ns, by), {"portcullis/failure-policy": "Fail"}))
+    for operations, wanted in (["CREATE"], ""), (["CREATE", "UPDATE"], "except for the creation of Namespaces"):
+        said = advice(generating("by", ns, by), matchConstraints=rules("namespaces", operations=operations))
+        check(f"for Namespaces and {operations}", wanted in said if wanted else not said, said)
     marking = mutating("by", f"Object{{metadata: Object.metadata{{annotations: {by}}}}}", failurePolicy="Ignore")
     check("a MutatingPolicy for existing objects", advice(marking, evaluation={"mutateExisting": {"enabled": True}}))
     check("not one for admission alone", not advice(marking))

@@ -10,7 +10,7 @@ import time
 
 from framework.installation import eventually
 from framework.objects import classic, rules, thing, validating
-from stage import check
+from stage import check, require
 
 from controllers.cases.common import (
     ALL,
@@ -18,6 +18,7 @@ from controllers.cases.common import (
     becomes,
     data_of,
     generates,
+    generating,
     journal,
     on_delete,
     settle,
@@ -233,6 +234,41 @@ def test_lost_triggers_are_named_or_rejected(site, ns):
         f"the lost trigger DELETE serviceaccounts {ns}/a" in webhook.log(),
         webhook.log()[-1500:],
     )
+
+
+def noting_creators(ns):
+    """A GeneratingPolicy for Namespaces and ServiceAccounts that reads the requester."""
+    policy = generating("creator", ns, "{'by': request.userInfo.username}")
+    policy["spec"] |= {"matchConditions": []}
+    policy["spec"]["matchConstraints"]["resourceRules"][0]["resources"].append("namespaces")
+    return policy
+
+
+def test_an_outage_rejects_only_creations_that_need_their_requester(site, ns):
+    replica = start(site)
+    site.enact(noting_creators(ns))
+    site.put(thing("Namespace", "before-outage"))
+    require("the creator is noted", lambda: data_of(site, "creator-before-outage", ns))
+    stop(replica)
+    site.expect("a new Namespace is rejected", thing("Namespace", "in-outage"), "failed calling webhook")
+    site.expect("a ServiceAccount is admitted", account("a", ns))
+    answer = site.patch(thing("Namespace", "before-outage"), {"metadata": {"labels": {"a": "b"}}})
+    check("an update is admitted", answer.allowed, answer)
+
+
+def test_a_flag_or_the_annotation_admits_creations_in_an_outage(site, ns):
+    policy = noting_creators(ns)
+    site.put(policy)
+    for number, flags in enumerate((["--kyverno-compat"], ["--ignore-failures"], [])):
+        # Each new generation gets a new status, which shows that this replica has registered its webhooks.
+        change = {"spec": {"variables": [{"name": "round", "expression": str(number)}]}}
+        if not flags:
+            change["metadata"] = {"annotations": {"portcullis/failure-policy": "Ignore"}}
+        site.patch(policy, change)
+        replica = start(site, *flags)
+        site.wait_ready(policy)
+        stop(replica)
+        site.expect(f"a new Namespace is admitted with {flags or 'the annotation'}", thing("Namespace", "in-outage"))
 
 
 def test_excluded_users_are_not_mistaken_for_rejected_ones(site, ns):
