@@ -237,8 +237,10 @@ src/server:
 src/server/policy_effects.*:
   tests: [cli/policy_effects_test]
   e2e: [on_call]
+src/server/widened_cleanup.*:
+  tests: [cli/widened_cleanups_test]
 src/server/write_mistakes.*:
-  tests: [cli/provable_mistakes_test, cli/write_mistakes_test]
+  tests: [cli/provable_mistakes_test, cli/widened_cleanups_test, cli/write_mistakes_test]
   e2e: [on_call]
 
 # Command line

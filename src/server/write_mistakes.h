@@ -16,7 +16,8 @@ namespace portcullis::server {
 
 // Denies the write if it introduces a provable mistake, or an error for which the policy would deny
 // every object that it matches. What the stored version already has is allowed, so that it can be
-// edited. If `ignores_failures` is true, an error denies no object, and so does not count.
+// edited. If `ignores_failures` is true, an error denies no object, and so does not count. It
+// also denies an update that widens a cleanup by an emptied list (server/widened_cleanup.h).
 void RefuseNewMistakes(const match::AdmissionRequest& request, const Generation& generation,
                        bool ignores_failures, engine::Answer& answer, base::Arena& arena);
 

@@ -375,13 +375,23 @@
   peer: Kyverno takes the empty list for no limit, and deletes in every namespace or under every name
   what: "If a filter in a cleanup policy's `match` has `namespaces: []` or `names: []`, it matches nothing in Portcullis"
   reason: A template that renders an empty list must not delete in the whole cluster
-  advice: Remove the key if you mean all namespaces or names
+  advice: Write `["*"]` if you mean all namespaces or names
   directions: [other-object]
   level: attention
   policy: >-
     rule.type == 'delete' && rule.family == 'classic' && has(rule.spec.match) &&
     ([rule.spec.match] + rule.spec.match.?any.orValue([]) + rule.spec.match.?all.orValue([])).exists(f,
     ['namespaces', 'names'].exists(k, k in f.?resources.orValue({}) && (f.resources[k] == null || f.resources[k] == [])))
+- id: widening-cleanup-updates
+  about: An update removes the list of namespaces or names from a policy that deletes
+  peer: Kyverno accepts the update, and deletes in every namespace or under every name
+  what: Portcullis [refuses an update](reference/controller-reference/cleanup.md#empty-lists) that removes `namespaces` or `names` from a filter of a cleanup policy's `match`, or that empties the `resourceNames` of a DeletingPolicy
+  reason: If a template renders a list without a value, the API server drops the key
+  advice: To lift the limit, write `["*"]` in a cleanup policy, or remove `resourceNames`
+  directions: [denies-more]
+  policy: >-
+    rule.type == 'delete' && rule.fields.exists(f,
+    f.path.matches('^match/.*resources/(name|names|namespaces)$') || f.path == 'matchConstraints/resourceRules/resourceNames')
 - id: whole-ttl
   about: A TTL label such as `2.0d` or `6M`
   peer: Kyverno skips what it does not know, so `2.0d` deletes the object at once, and `6M` after six minutes

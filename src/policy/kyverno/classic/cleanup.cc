@@ -122,7 +122,12 @@ std::vector<LoadReport::Note> DisableEmptiedFilters(const Value& document, Clean
                        "delete without that limit"
                      : "the list is empty, so this filter matches nothing",
         Child(Child(filter, "resources"), name));
-    note.error.hint = "list the " + std::string(name) + ", or remove the key if you mean all";
+    // The webhook refuses an update that removes the key, but a namespaced policy may list no
+    // namespaces.
+    const bool can_list = name != "namespaces" || policy.info.ns.empty();
+    note.error.hint = can_list
+                          ? "list the " + std::string(name) + ", or write [\"*\"] if you mean all"
+                          : "remove the key, because the policy acts only in its own namespace";
   }
   return out;
 }
