@@ -171,6 +171,9 @@ src/telemetry:
   e2e: [guarantees, monitoring]
 src/world/hints/provable_mistakes.*:
   tests: [cli/provable_mistakes_test]
+src/world/untrusted_exceptions.*:
+  tests: [cli/exception_deletions_test, cli/exception_kinds_test, cli/safe_deletions_test]
+  e2e: [reports]
 src/world:
   tests: [recorded/apiserver, recorded/kyverno-chainsaw, recorded/kyverno-golden, cli/advice_test, cli/apply_test, cli/classic_test, cli/context_test,
           cli/documents_test, cli/exception_scope_test, cli/kyverno_apply_test, cli/messages_test, cli/mistakes_test, cli/secrets_test, cli/silence_test,

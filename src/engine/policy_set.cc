@@ -201,7 +201,9 @@ policy::LoadReport PolicySetBuilder::Add(const policy::SourceDocument& document,
     report.errors.back().span = document.span;
     return report;
   }
-  if (known_ != nullptr) {
+  // The stand-in of a self-service exception can equal the exception itself, so it is not reused.
+  const bool is_reusable = known_ != nullptr && !document.exception_use.is_untrusted;
+  if (is_reusable) {
     if (std::shared_ptr<const SetDocument> known = known_->Find(document, mode)) {
       if (known->loaded != nullptr) (*loader)->Take(*known->loaded, document.span);
       set_->documents_.push_back(known);
@@ -224,7 +226,7 @@ policy::LoadReport PolicySetBuilder::Add(const policy::SourceDocument& document,
     out->loaded = (*loader)->Add(copy, mode, out->arena, out->report);
   }
   set_->documents_.push_back(out);
-  if (known_ != nullptr) {
+  if (is_reusable) {
     ++known_->compiled_;
     // The native loaders must see an invalid document again, to pair policies and bindings.
     const bool stays_invalid =

@@ -249,7 +249,7 @@ void PolicyFolder::LeaveOutNamesakes(std::vector<Document>& documents, Attempt& 
   std::map<std::string, std::vector<std::size_t>> named;
   const world::ExceptionSettings exceptions = ExceptionsOf(options_);
   for (std::size_t i = 0; i < documents.size(); ++i) {
-    if (!input::IsPolicyRole(documents[i].role) || exceptions.WhyIgnored(documents[i])) continue;
+    if (!input::IsPolicyRole(documents[i].role) || exceptions.LeavesOut(documents[i])) continue;
     named[world::KeyOfPolicy(documents[i])].push_back(i);
   }
   std::vector<bool> left_out(documents.size());

@@ -10,6 +10,7 @@
 #include "model/exception.h"
 #include "server/wrong_kinds.h"
 #include "webhooks/write_checks.h"
+#include "world/untrusted_exceptions.h"
 
 namespace portcullis::server {
 namespace {
@@ -56,35 +57,40 @@ std::vector<std::string> BrokenTerms(const doc::Value& exception, policy::Except
   return out;
 }
 
-std::vector<std::string> ExceptionWarnings(const input::Document& exception,
-                                           const world::ExceptionSettings& settings,
-                                           const Generation& generation) {
-  if (settings.StopsDeletions(exception.root)) {
-    return {
-        "this PolicyException stops the DeletingPolicy that it names, for every object: its "
-        "namespace is not in --exception-namespace (chart value exceptionNamespaces)"};
-  }
-  if (settings.WhyIgnored(exception)) {
-    return {
-        "this PolicyException is ignored: its namespace is not in --exception-namespace (chart "
-        "value exceptionNamespaces)"};
-  }
-  const policy::ExceptionUse use = settings.UseOf(exception);
-  std::vector<std::string> out = WrongKindsInException(exception.root, use, generation);
-  if (!use.is_tenants) return out;
+// Returns the warnings about a self-service exception. `stops_deletions` is true if it has an
+// effect even if it is invalid.
+std::vector<std::string> SelfServiceWarnings(const doc::Value& exception, policy::ExceptionUse use,
+                                             bool stops_deletions, const Generation& generation) {
   engine::PolicySetBuilder builder;
   const policy::LoadReport report = builder.Add(
-      {.value = exception.root, .span = {}, .exception_use = use}, policy::LoadMode::kWebhook);
+      {.value = exception, .span = {}, .exception_use = use}, policy::LoadMode::kWebhook);
   if (!report.errors.empty()) {
     const base::Error& error = report.errors.front();
-    return {"this self-service exception is ignored: " + error.path + ": " +
-            error.message.substr(0, error.message.find('\n'))};
+    return {std::string("this self-service exception ") +
+            (stops_deletions ? "exempts from no validation: " : "is ignored: ") + error.path +
+            ": " + error.message.substr(0, error.message.find('\n'))};
   }
+  std::vector<std::string> out = WrongKindsInException(exception, use, generation);
   out.emplace_back(
       "this is a self-service exception: it applies only in its own namespace, and only to "
       "validating policies that allow it");
-  for (std::string& why : BrokenTerms(exception.root, use, generation))
-    out.push_back(std::move(why));
+  out.append_range(BrokenTerms(exception, use, generation));
+  return out;
+}
+
+std::vector<std::string> ExceptionWarnings(const input::Document& exception,
+                                           const world::ExceptionSettings& settings,
+                                           const Generation& generation) {
+  const policy::ExceptionUse use = settings.UseOf(exception);
+  if (!settings.Distrusts(exception)) return WrongKindsInException(exception.root, use, generation);
+  const std::string_view effect = world::EffectOfUntrusted(
+      exception.root, LoadedNames(exception.namespace_name(), generation), settings);
+  std::vector<std::string> out;
+  if (use.is_tenants) out = SelfServiceWarnings(exception.root, use, !effect.empty(), generation);
+  if (!effect.empty() || !use.is_tenants)
+    out.push_back("this PolicyException " + std::string(effect.empty() ? "is ignored" : effect) +
+                  ": its namespace is not in --exception-namespace (chart value "
+                  "exceptionNamespaces)");
   return out;
 }
 

@@ -16,19 +16,6 @@ namespace {
 using policy::kyverno::FindNearMisses;
 using policy::kyverno::NearMiss;
 
-// Returns the loaded policies. If `tenant` is not empty, those of other namespaces are left out.
-policy::kyverno::PolicyNames LoadedNames(std::string_view tenant, const Generation& generation) {
-  policy::kyverno::PolicyNames out;
-  for (const engine::PolicySet::Member& member : generation.snapshot->policies->families()) {
-    for (std::size_t i = 0; i < member.set->size(); ++i) {
-      const policy::PolicyInfo& info = member.set->info(i);
-      if (info.type != nullptr && (tenant.empty() || info.ns.empty() || info.ns == tenant))
-        out.emplace(info.name, info.type->name);
-    }
-  }
-  return out;
-}
-
 std::vector<policy::kyverno::PolicyRef> PolicyRefsOf(const model::Exception& exception) {
   std::vector<policy::kyverno::PolicyRef> out;
   for (const model::PolicyReference& one : exception.references) {
@@ -51,6 +38,18 @@ std::string EffectOf(const NearMiss& miss) {
 
 }  // namespace
 
+policy::kyverno::PolicyNames LoadedNames(std::string_view tenant, const Generation& generation) {
+  policy::kyverno::PolicyNames out;
+  for (const engine::PolicySet::Member& member : generation.snapshot->policies->families()) {
+    for (std::size_t i = 0; i < member.set->size(); ++i) {
+      const policy::PolicyInfo& info = member.set->info(i);
+      if (info.type != nullptr && (tenant.empty() || info.ns.empty() || info.ns == tenant))
+        out.emplace(info.name, info.type->name);
+    }
+  }
+  return out;
+}
+
 std::vector<std::string> WrongKindsInException(const doc::Value& exception,
                                                policy::ExceptionUse use,
                                                const Generation& generation) {
@@ -62,6 +61,11 @@ std::vector<std::string> WrongKindsInException(const doc::Value& exception,
   const auto refs = PolicyRefsOf(decoded);
   for (const NearMiss& miss :
        FindNearMisses(refs, only_validates, LoadedNames(tenant, generation))) {
+    // A tenant's exception stops a DeletingPolicy under any kind, and gets another warning for
+    // that.
+    if (use.is_tenants && !decoded.containers && miss.actual->verb == policy::Verb::kDelete &&
+        miss.actual->family == policy::Family::kKyvernoCel)
+      continue;
     out.push_back(policy::Index("spec.policyRefs", miss.index) + ".kind: the policy " +
                   refs[miss.index].name + " has the kind " + std::string(miss.actual->name) +
                   ", not " + refs[miss.index].kind + ", so this exception " + EffectOf(miss));

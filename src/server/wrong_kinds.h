@@ -5,14 +5,19 @@
 // another kind (docs/reference/evaluation/exceptions.md). The functions have no side effects.
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "doc/value.h"
 #include "policy/common/family.h"
+#include "policy/kyverno/cel/near_misses.h"
 #include "server/generation.h"
 #include "world/policy_sources.h"
 
 namespace portcullis::server {
+
+// Returns the loaded policies. If `tenant` is not empty, those of other namespaces are left out.
+policy::kyverno::PolicyNames LoadedNames(std::string_view tenant, const Generation& generation);
 
 // Returns a warning for each loaded policy that this exception names only under another kind.
 std::vector<std::string> WrongKindsInException(const doc::Value& exception,

@@ -29,6 +29,7 @@
 #include <set>
 #include "base/arena.h"
 #include "base/error.h"
+#include "doc/edit.h"
 #include "doc/value.h"
 #include "engine/policy_set.h"
 #include "engine/snapshot.h"
@@ -159,9 +160,11 @@ class Builder {
   const CrdDefinitions& crds() const { return crds_; }
   // Which exceptions count. It may be changed until Build().
   ExceptionSettings& exceptions() { return options_.exceptions; }
-  // Takes an exception that is not loaded because of its namespace. While no exception is loaded at
-  // all, it stops the DeletingPolicies that it names. Call it before Build().
-  void AddIgnoredException(const doc::Value& exception);
+  // Takes an exception that is not loaded because of its namespace. It gets no warning, but still
+  // stops the DeletingPolicies that it names. Call it before Build().
+  void AddUnreadException(const doc::Value& exception) {
+    unread_exceptions_.push_back(doc::DeepCopy(arena_, exception));
+  }
   // The policies, bindings and exceptions; complete after Build().
   PolicySources& policies() { return sources_; }
   // What the compiled policies read; complete after Build().
@@ -194,6 +197,7 @@ class Builder {
 
   void CompilePolicies();
   void CompilePolicy(const input::Document& document);
+  void CompileUntrustedExceptions();
   void ReportRepeated(const input::Document& document, const base::SourceSpan& span);
   void ReportNotes(const engine::PolicySet& set);
   void CheckRules(const engine::PolicySet& set);
@@ -221,7 +225,8 @@ class Builder {
   engine::PolicySetBuilder policies_;
   PolicySources sources_;
   input::Diagnostics diagnostics_;
-  std::vector<Entry> entries_;  // in the order of Add
+  std::vector<Entry> entries_;                 // in the order of Add
+  std::vector<doc::Value> unread_exceptions_;  // from AddUnreadException, in `arena_`
   std::vector<input::DocumentStream*> streams_;
   VariantSource variants_;
   bool has_repeated_namespaces_ = false;  // some Namespace has several Flux variants of one name

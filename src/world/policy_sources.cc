@@ -4,8 +4,6 @@
 #include <charconv>
 
 #include "base/text.h"
-#include "doc/edit.h"
-#include "doc/literals.h"
 #include "doc/path.h"
 #include "go/text.h"
 #include "guide/error_help.h"
@@ -37,28 +35,12 @@ bool ExceptionSettings::ReadsNone() const {
   return !self_service && std::ranges::all_of(namespaces, &std::string::empty);
 }
 
-bool ExceptionSettings::StopsDeletions(const doc::Value& exception) const {
-  const auto deletes = [](const model::PolicyReference& reference) {
-    const policy::PolicyKind* kind = policy::FindPolicyKind(reference.kind);
-    return kind != nullptr && kind->family == policy::Family::kKyvernoCel &&
-           kind->verb == policy::Verb::kDelete;
-  };
-  if (!ReadsNone()) return false;
-  const model::Exception decoded = model::DecodeException(exception);
-  return !decoded.containers && std::ranges::any_of(decoded.references, deletes);
+bool ExceptionSettings::Distrusts(const input::Document& document) const {
+  return document.kind == "PolicyException" && !Trusts(document.namespace_name());
 }
 
-std::optional<base::Error> ExceptionSettings::WhyIgnored(const input::Document& document) const {
-  if (document.kind != "PolicyException" || Reads(document.namespace_name())) return std::nullopt;
-  base::Error out(base::ErrorCode::kForbidden,
-                  "PolicyException " + std::string(document.name()) +
-                      (StopsDeletions(document.root) ? " stops the DeletingPolicy that it names"
-                                                     : " is ignored") +
-                      ": its namespace is not in --exception-namespace");
-  out.hint =
-      "move it to a namespace that is listed there, or use --self-service-exceptions. Do not list "
-      "a tenant's namespace: a listed namespace can exempt objects in the whole cluster";
-  return out;
+bool ExceptionSettings::LeavesOut(const input::Document& document) const {
+  return Distrusts(document) && !self_service;
 }
 
 policy::ExceptionUse ExceptionSettings::UseOf(const input::Document& document) const {
@@ -66,23 +48,13 @@ policy::ExceptionUse ExceptionSettings::UseOf(const input::Document& document) c
   return {.is_tenants = self_service && !Trusts(document.namespace_name()), .is_weighed = weighs};
 }
 
-doc::Value NamesOfException(const doc::Value& exception, base::Arena& arena) {
-  const model::Exception decoded = model::DecodeException(exception);
-  if (decoded.containers) return {};
-  doc::ListBuilder references;
-  for (const model::PolicyReference& one : decoded.references) {
-    // A classic reference may have the form NAMESPACE/NAME.
-    references.Add(doc::MapWithoutUnset(
-        arena, {{"name", one.name.substr(one.name.find('/') + 1)},
-                {"kind", one.is_classic ? std::string_view("ClusterPolicy") : one.kind}}));
+policy::kyverno::PolicyNames PolicySources::Names() const {
+  policy::kyverno::PolicyNames out;
+  for (const PolicySource& source : sources_) {
+    if (source.loaded && policy::FindPolicyKind(source.document.kind) != nullptr)
+      out.emplace(source.document.name(), source.document.kind);
   }
-  const model::PolicyId id = model::PolicyId::Of(exception);
-  return doc::MapWithoutUnset(
-      arena, {{"apiVersion", "policies.kyverno.io/v1"},
-              {"kind", "PolicyException"},
-              {"metadata", doc::MapWithoutUnset(arena, {{"name", id.name}, {"namespace", id.ns}})},
-              {"spec", doc::MapWithoutUnset(arena, {{"policyRefs", references.Build(arena)},
-                                                    {"expiresAt", decoded.expires_at}})}});
+  return out;
 }
 
 std::vector<doc::Value> PolicySources::Attached(bool with_tenants) const {

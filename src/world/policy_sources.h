@@ -18,11 +18,13 @@
 #include "input/document.h"
 #include "model/exception.h"
 #include "policy/common/family.h"
+#include "policy/kyverno/cel/near_misses.h"
 
 namespace portcullis::world {
 
-// Which PolicyExceptions count, and how. Each is trusted, a tenant's, or ignored, and nothing else
-// decides that (docs/exceptions.md, "Where exceptions are read").
+// Which PolicyExceptions count, and how. Each is trusted, a tenant's, or left out, and nothing else
+// decides that (docs/exceptions.md, "Where exceptions are read"). One that is not trusted can still
+// stop a DeletingPolicy (world/untrusted_exceptions.h).
 struct ExceptionSettings {
   std::vector<std::string> namespaces = {};  // --exception-namespace: trusted; `*` for all
   bool self_service = false;                 // the others are those of tenants
@@ -40,18 +42,12 @@ struct ExceptionSettings {
   bool Reads(std::string_view ns) const { return self_service || Trusts(ns); }
   // Returns true if no exception is loaded, wherever it is.
   bool ReadsNone() const;
-  // Returns true if the exception is not loaded, and therefore stops a DeletingPolicy that it
-  // names under that kind.
-  bool StopsDeletions(const doc::Value& exception) const;
-  // The warning about a document that is an exception, and is not loaded.
-  std::optional<base::Error> WhyIgnored(const input::Document& document) const;
+  // Returns true if the document is an exception outside the trusted namespaces.
+  bool Distrusts(const input::Document& document) const;
+  // Returns true if the document is an exception that is not loaded.
+  bool LeavesOut(const input::Document& document) const;
   policy::ExceptionUse UseOf(const input::Document& document) const;
 };
-
-// Returns an exception of policies.kyverno.io that has only the name, the references and the expiry
-// of `exception`, which may be of either API group. It has no expressions, so it is safe to load
-// whoever wrote them. The result is null for an exception that can only affect validation.
-doc::Value NamesOfException(const doc::Value& exception, base::Arena& arena);
 
 // A policy, binding or exception, also one that was refused.
 struct PolicySource {
@@ -73,6 +69,8 @@ class PolicySources {
   // The loaded documents that are not policies themselves, such as bindings and exceptions.
   // Those of tenants take no part in webhook configurations and native policies.
   std::vector<doc::Value> Attached(bool with_tenants = false) const;
+  // Returns the name and the kind of each loaded policy.
+  policy::kyverno::PolicyNames Names() const;
   // Returns the loaded policies that a reference of an exception names.
   std::vector<doc::Value> NamedBy(const model::PolicyReference& reference) const;
   // What starts there; null if nothing does. Valid until the next Add.

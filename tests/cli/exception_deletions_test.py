@@ -68,7 +68,7 @@ class WrongKind(Deletions):
         for kind in KINDS:
             for documents, flags in (
                 ([keep("ValidatingPolicy"), validating("sweep", "true")], ""),
-                ([keep("ValidatingPolicy")], "--self-service-exceptions"),
+                ([keep("ValidatingPolicy", metadata={"namespace": "cafe"})], "--self-service-exceptions"),
                 ([keep("ValidatingPolicy", name="other")], ""),
                 ([for_containers], ""),
                 ([expired], ""),

@@ -137,10 +137,11 @@ class EveryKind(Scenario):
             with self.subTest(form=form, kind=policy["kind"]):
                 allowing, exception = with_metadata(policy, annotations=OPT_IN), exception_for(policy)
                 own = with_metadata(exception, namespace="default")
-                wanted = "exempt" if form in VALIDATIONS else "applies"
+                otherwise = "stopped" if form == "deleting" else "applies"
+                wanted = "exempt" if form in VALIDATIONS else otherwise
                 self.assertEqual(self.outcome(allowing, own, flags=SELF_SERVICE), wanted)
                 self.assertEqual(self.outcome(allowing, exception, flags=SELF_SERVICE), "applies")
-                self.assertEqual(self.outcome(policy, own, flags=SELF_SERVICE), "applies")
+                self.assertEqual(self.outcome(policy, own, flags=SELF_SERVICE), otherwise)
 
     def test_self_service_cannot_read_the_roles_of_the_requester(self):
         self.write("user.yaml", obj("cli.kyverno.io/v1alpha1", "UserInfo", "u", clusterRoles=["admin"]))
@@ -168,13 +169,14 @@ class EveryKind(Scenario):
                     self.write("p.yaml", with_metadata(policy, annotations=annotations))
                     self.cli(update, status)
 
-    def test_self_service_and_containers_stop_nothing(self):
+    def test_self_service_and_containers_stop_only_deletions(self):
         for form, policy in self.each(WRITERS):
             for condition in ("true", "error", "invalid"):
                 with self.subTest(form=form, kind=policy["kind"], condition=condition):
                     own = with_metadata(exception_for(policy, condition), namespace="default")
                     allowing = with_metadata(policy, annotations=OPT_IN)
-                    self.assertEqual(self.outcome(allowing, own, flags=SELF_SERVICE), "applies")
+                    wanted = "stopped" if form == "deleting" else "applies"
+                    self.assertEqual(self.outcome(allowing, own, flags=SELF_SERVICE), wanted)
                     narrow = with_metadata(exception_for(policy, condition, "containers:"), annotations=CONTAINERS)
                     self.assertEqual(self.outcome(policy, narrow), "applies")
 

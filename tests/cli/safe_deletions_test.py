@@ -1,6 +1,7 @@
 """Nothing is deleted because an exception, a list, a label or a response was misread."""
 
 import json
+import re
 
 from admission_samples import Admission, cel_policy, checking, exception_for, in_shop, matching
 from policy_samples import classic_exception, with_spec
@@ -11,6 +12,8 @@ import yaml
 LEDGER = in_shop(obj("v1", "ConfigMap", "ledger"), uid="a1", creationTimestamp="2027-01-05T00:00:00Z")
 URL = "https://inventory.example/keep"
 NOBODY = "--exception-namespace ''"
+PLATFORM = "--exception-namespace platform"
+SELF_SERVICE = NOBODY + " --self-service-exceptions"
 TTL = "cleanup.kyverno.io/ttl"
 
 
@@ -63,11 +66,43 @@ class UntrustedExceptions(Deletions):
                     self.assertFalse(self.deletes([deleting(kind=kind), exception], NOBODY))
                     self.assertIn("exceptionNamespaces", self.messages)
 
+    def deleted_of_two_teams(self, exception, flags):
+        """Each team has a Namespace with a ConfigMap. The PersistentVolume `shop` belongs to neither."""
+        items = [obj("v1", "PersistentVolume", "shop")]
+        for team in "shop", "default":
+            items += [obj("v1", "Namespace", team), in_shop(LEDGER, namespace=team, uid=team)]
+        everything = matching("configmaps", "namespaces", "persistentvolumes")
+        self.write("policies.yaml", with_spec(deleting(), matchConstraints=everything), exception)
+        self.write("items.yaml", *items)
+        output = self.cli(f"apply policies.yaml -r items.yaml {flags}", None)
+        self.assertNotIn("is ignored", output)
+        return set(re.findall(r"would delete (\S+)", output))
+
+    def test_it_keeps_only_its_own_namespace_once_exceptions_are_read(self):
+        def others(team):
+            return {"PersistentVolume/shop", f"Namespace/{team}", f"ConfigMap/{team}/ledger"}
+
+        keep = exception_for("DeletingPolicy")
+        for flags in PLATFORM, SELF_SERVICE:
+            for exception in (
+                keep,
+                with_spec(keep, matchConditions=only_if("false")),
+                with_spec(keep, matchConditions=only_if("object.missing == 1")),
+                with_spec(keep, expiresAt="2999-01-01T00:00:00Z"),
+                exception_for("ValidatingPolicy"),
+                classic_exception(exceptions=[{"policyName": "p", "ruleNames": ["*"]}]),
+            ):
+                with self.subTest(flags=flags, exception=exception):
+                    self.assertEqual(self.deleted_of_two_teams(in_shop(exception), flags), others("default"))
+            self.assertEqual(self.deleted_of_two_teams(keep | {"metadata": {"name": "e"}}, flags), others("shop"))
+
     def test_other_exceptions_do_not(self):
         keep = exception_for("DeletingPolicy")
         for documents, flags in (
-            ([keep], "--exception-namespace platform"),
-            ([keep], NOBODY + " --self-service-exceptions"),
+            ([keep], PLATFORM),
+            ([keep], SELF_SERVICE),
+            ([in_shop(with_spec(keep, expiresAt="2020-01-01T00:00:00Z"))], SELF_SERVICE),
+            ([in_shop(exception_for("ValidatingPolicy")), checking(matching("configmaps"), "true")], SELF_SERVICE),
             ([exception_for("DeletingPolicy", "other")], NOBODY),
             ([with_spec(keep, expiresAt="2020-01-01T00:00:00Z")], NOBODY),
             ([exception_for("ValidatingPolicy"), checking(matching("configmaps"), "true")], NOBODY),
@@ -91,7 +126,12 @@ class UntrustedExceptions(Deletions):
     def test_the_user_is_told(self):
         documents = deleting(), exception_for("DeletingPolicy")
         self.assertIn("untrusted-exceptions-stop-deletions", self.differences(*documents))
-        self.cli(f"check policies.yaml {NOBODY}", 0, "stops the DeletingPolicy", absent="is ignored")
+        for kind in "DeletingPolicy", "ValidatingPolicy":
+            self.write("policies.yaml", deleting(), exception_for(kind))
+            for flags, extent in (NOBODY, "every object"), (PLATFORM, "its own"), (SELF_SERVICE, "its own"):
+                wanted = f"stops the DeletingPolicy that it names, for {extent}"
+                output = self.cli(f"check policies.yaml {flags}", 0, wanted, absent="is ignored")
+                self.assertNotIn("does not apply", output)
 
     def test_create_exception_finds_the_kind(self):
         command = "create exception keep --policy p --any name=ledger"
@@ -123,6 +163,12 @@ class EmptyLists(Deletions):
                         self.cli("check policies.yaml --strict", 1, f"resources.{key}", "matches nothing")
                         self.assertFalse(self.deletes([self.converted(policy)]))
                         self.assertIn("emptied-cleanup-lists", self.differences(policy))
+
+    def test_migrate_check_names_the_lists_that_an_update_must_keep(self):
+        named = with_spec(deleting(), matchConstraints=matching("configmaps", resourceNames=["ledger"]))
+        for policy in cleanup({"any": [config_maps(namespaces=["shop"])]}), named:
+            self.assertIn("widening-cleanup-updates", self.differences(policy))
+        self.assertNotIn("widening-cleanup-updates", self.differences(cleanup(), deleting()))
 
     def test_other_filters_and_exclusions_keep_their_meaning(self):
         either = cleanup({"any": [config_maps(namespaces=[]), config_maps(namespaces=["shop"])]})

@@ -164,11 +164,11 @@
   policy: rule.type == 'exception' && !(rule.spec.?evaluationMode.orValue('') in ['', 'Kubernetes'])
   request: m.request.operation != 'INSTALL'
 - id: untrusted-exceptions-stop-deletions
-  about: An exception for a DeletingPolicy while no namespace is trusted
-  peer: Kyverno ignores the exception while exceptions are switched off, and deletes the object
-  what: While no namespace is trusted for exceptions and self-service is off, an exception that names a DeletingPolicy [stops that policy](reference/evaluation/exceptions.md#which-exceptions-are-trusted) with an error
+  about: An exception for a DeletingPolicy outside the trusted namespaces
+  peer: Kyverno ignores an exception outside its namespace for exceptions, or while exceptions are switched off, and deletes the object
+  what: An exception that is not trusted [stops a DeletingPolicy that it names](reference/evaluation/exceptions.md#untrusted-exceptions-for-a-deletingpolicy) with an error, for its own Namespace and every object in it. While no namespace is trusted and self-service is off, it stops the policy everywhere
   reason: The exception may be meant to keep an object, and a deletion cannot be undone
-  advice: List the exception's namespace in the chart value `exceptionNamespaces`, or delete the exception
+  advice: Move the exception to a namespace in the chart value `exceptionNamespaces`, or delete it
   directions: [other-object]
   policy: >-
     rule.type == 'delete' && rule.family == 'cel' && related.exists(e, e.type == 'exception' && rule.subject in e.exempts)

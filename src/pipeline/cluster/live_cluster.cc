@@ -202,7 +202,7 @@ LiveCluster::StoredObjects LiveCluster::AddDefinitions(Inputs& inputs) {
       // Skip exceptions in namespaces that are not read. The builder would warn about each one, but
       // what other users have stored is no fault of this run.
       if (is_exception && !settings.Reads(MetadataField(object, "namespace"))) {
-        inputs.builder().AddIgnoredException(object);
+        inputs.builder().AddUnreadException(object);
         return true;
       }
       const auto stored = server::StoreDocument(kind, object, nullptr).object;

@@ -37,7 +37,7 @@ struct ExceptionUse {
   bool is_tenants = false;  // a self-service exception
   // It counts as used only for objects that fail without it, which takes a second evaluation.
   bool is_weighed = false;
-  // No namespace is trusted, so the exception only stops the DeletingPolicies that it names.
+  // It only stops the DeletingPolicies that it names: with `is_tenants`, in its own namespace.
   bool is_untrusted = false;
 };
 

@@ -159,8 +159,7 @@ ExceptionIndex IndexOfExceptions(std::span<const Attached> exceptions) {
   entries.reserve(exceptions.size());
   for (const Attached& attached : exceptions) {
     const PolicyException& exception = *attached.exception;
-    // An untrusted exception stops its policy for every object.
-    ExceptionNeeds needs = exception.is_untrusted ? ExceptionNeeds() : NeedsOfForm(attached.form());
+    ExceptionNeeds needs = NeedsOfForm(attached.form());
     if (attached.with_pod_metadata != nullptr) needs.Or(NeedsOfForm(*attached.with_pod_metadata));
     entries.push_back({&exception.scope, std::move(needs), exception.expires_at_ns});
   }

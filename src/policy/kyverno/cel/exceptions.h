@@ -90,6 +90,8 @@ struct PolicyException {
   // Not empty: why the exception is invalid. It then exempts nothing, and `form` has only the
   // conditions that compile, so that it matches all that its author may have meant.
   std::string problem;
+  // If this is set, the untrusted exception keeps only this Namespace and the objects in it.
+  std::string kept_namespace;
   bool is_untrusted = false;         // see ExceptionUse
   bool ignores_http_status = false;  // see HttpUse
 

@@ -440,6 +440,10 @@ class KyvernoLoader final : public FamilyLoader {
       if (!exception->RefersTo(policy.info.kind, policy.info.name)) continue;
       const std::string& tenant = exception->scope.tenant;
       if (!tenant.empty() && !policy.info.ns.empty() && policy.info.ns != tenant) continue;
+      // A DeletingPolicy gets the stand-in of a tenant's exception, which has its own warning.
+      if (!tenant.empty() && exception->scope.containers.empty() &&
+          policy.info.type->verb == Verb::kDelete)
+        continue;
       const bool validates =
           policy.info.type->verb == Verb::kValidate && policy.mode == Mode::kKubernetes;
       if (const std::string_view why =
@@ -467,18 +471,9 @@ class KyvernoLoader final : public FamilyLoader {
     }
   }
 
-  // Like a trusted exception, an untrusted one also means the policy if it has the wrong kind, and
-  // no other policy fits.
   void AttachUntrusted(PolicyCommon& policy) const {
-    const PolicyInfo& info = policy.info;
-    const auto means_policy = [&](const PolicyRef& ref) {
-      const bool means_other = ref.kind == "ClusterPolicy"
-                                   ? shared_->classic_policies.contains(ref.name)
-                                   : names_.contains({ref.name, ref.kind});
-      return ref.name == info.name && (ref.kind == info.kind || !means_other);
-    };
-    for (const auto& exception : Naming(untrusted_by_name_, info.name)) {
-      if (std::ranges::any_of(exception->refs, means_policy))
+    for (const auto& exception : Naming(untrusted_by_name_, policy.info.name)) {
+      if (exception->RefersTo(policy.info.kind, policy.info.name))
         policy.exceptions.push_back({exception, nullptr});
     }
   }

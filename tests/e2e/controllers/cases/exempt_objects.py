@@ -1,6 +1,7 @@
 """The controllers neither delete nor overwrite what is exempt, or what others have written."""
 
 import json
+import re
 import subprocess
 
 import stage
@@ -107,6 +108,31 @@ def test_an_untrusted_exception_stops_deletions(site, ns):
     check("the object stays", not is_deleted(site, ledger))
     site.remove(keep)
     becomes("the policy resumes without the exception", lambda: is_deleted(site, ledger), True)
+
+
+def test_an_untrusted_exception_keeps_its_namespace(site, ns):
+    stale = {"stale": "yes"}
+    match = rules() | {"objectSelector": {"matchLabels": stale}}
+    policy = thing("DeletingPolicy", "tidy", version=CEL, spec={"schedule": "* * * * * * *", "matchConstraints": match})
+    keep = thing("PolicyException", "keep", ns, CEL, spec={"policyRefs": [{"name": "tidy", "kind": "DeletingPolicy"}]})
+    ledger, scrap = thing("ConfigMap", "ledger", ns, labels=stale), thing("ConfigMap", "scrap", "default", labels=stale)
+    site.put(ledger, keep, policy)
+    for flag in "--exception-namespace=platform", "--self-service-exceptions":
+        site.put(scrap)
+        words = ["scan", "--plan", "--controllers=cleanup", flag, f"--kubeconfig={site.kubectl.config}"]
+        plan = subprocess.run([stage.BINARY, *words], capture_output=True, text=True, check=False).stdout
+        deletions = re.findall(r"delete ConfigMap ([\w/-]+)", plan)
+        check(f"with {flag}, the plan deletes only elsewhere", deletions == ["default/scrap"], plan)
+        replica = site.replica("--controllers=cleanup", "--shutdown-delay=0s", flag)
+        becomes("the policy deletes elsewhere", lambda: is_deleted(site, scrap), True)
+        require("an error that names the exception", lambda now=replica: f"{ns}/keep: it is not trusted" in now.log())
+        check("the team's object stays", not is_deleted(site, ledger))
+        for kind in "DeletingPolicy", "ValidatingPolicy":
+            other = thing("PolicyException", "other", ns, CEL, spec={"policyRefs": [{"name": "tidy", "kind": kind}]})
+            said = str(site.create(other).warnings)
+            is_right = "for its own Namespace" in said and "ignored" not in said and "does not apply" not in said
+            check(f"the author is warned under the kind {kind}", is_right, said)
+        stop(replica)
 
 
 def test_a_removed_file_or_an_exclusion_deletes_nothing(site, ns):
