@@ -193,6 +193,9 @@ GIVE_AWAY = {
     "attestations-of-several-attestors": [ATTESTED],
     "attestation-annotations": [ATTESTED],
     "opt-in-labels": [generates_if(TEAM)],
+    "failing-edits-end-access": [classic("p", "Namespace", generate=BINDING | {"name": TEAM})],
+    "applied-cloned-secrets": [generating()],
+    "recreated-triggers": [classic("p", "Deployment", generate=SYNCHRONIZED | {"kind": "PersistentVolumeClaim"})],
     "no-longer-generated": [classic("p", "Namespace", generate=SYNCHRONIZED | {"name": TEAM})],
     "lookups-end-access": [
         classic(

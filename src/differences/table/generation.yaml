@@ -31,9 +31,19 @@
 - id: applied-generated-objects
   about: Somebody applies their own content over a generated object, and its trigger stops matching or is deleted
   peer: Kyverno deletes the object
-  what: If somebody has applied other content over an object that its rule no longer generates, Portcullis [keeps the object](synchronize.md#when-an-object-is-deleted) and lists it. Clones and RBAC objects are still deleted
+  what: If somebody has applied other content over an object that its rule no longer generates, Portcullis [keeps the object](synchronize.md#when-an-object-stays) and lists it. RBAC objects are still deleted
   reason: One `kubectl apply` can opt out of a rule and supply the team's own object
   directions: [other-object]
+- id: applied-cloned-secrets
+  about: Somebody applies a manifest over a cloned Secret, and the rule no longer clones it
+  peer: Kyverno deletes the Secret
+  what: If somebody has applied a manifest over a cloned Secret, Portcullis [keeps that Secret](synchronize.md#when-an-object-stays) when its trigger stops matching or its source is deleted
+  reason: The Secret may be the team's own by then, and the team could have copied the clone anyway
+  advice: To withdraw a login, rotate it, and look for kept Secrets with `portcullis triggers list`
+  directions: [other-object]
+  policy: >-
+    rule.generation.synchronize && (rule.family == 'cel' ? rule.lookups.exists(l, l.resource == 'secrets')
+    : 'secrets' in rule.products && rule.fields.exists(f, f.key in ['clone', 'cloneList'] && f.value != {}))
 - id: missing-sources
   about: A generate rule whose source or variable is missing
   peer: Kyverno's CLI reports a pass, and prints an empty object
@@ -73,6 +83,17 @@
     rule.fields.exists(f, f.path.startsWith('preconditions/') && f.requires.exists(p,
     p.matches('^request/object/metadata/(labels|annotations)/') && !p.endsWith('/kubernetes.io~1metadata.name') &&
     !rule.reads.exists(r, r.at.startsWith('match') && 'request/' + r.path == p)))
+- id: failing-edits-end-access
+  about: A synchronized rule generates RBAC objects from the content of its trigger
+  peer: Kyverno cannot run the rule, and keeps the objects
+  what: If an edit of a trigger makes a working rule fail, for example because it removes the last member of a team, Portcullis [deletes the trigger's RBAC objects](synchronize.md#when-an-object-stays) after a grace period
+  reason: An emptied list is usually absent, and the last member should lose access like any other
+  advice: Give optional fields a default, and repair failed triggers within the grace period
+  directions: [other-object]
+  policy: >-
+    rule.generation.synchronize && rule.products.exists(p, p.matches('^(cluster)?role(binding)?s$')) &&
+    rule.reads.exists(r, r.path.startsWith('object/') && !r.at.startsWith('match/') && !r.at.startsWith('matchConstraints') &&
+    !(r.path in ['object/apiVersion', 'object/kind', 'object/metadata', 'object/metadata/name', 'object/metadata/namespace', 'object/metadata/uid']))
 - id: deleted-with-trigger
   about: A synchronized classic rule with `operations`, or with users or roles in `match` or `exclude`
   peer: Kyverno deletes the objects only if the rule matches the request that deletes or changes the trigger
@@ -110,8 +131,8 @@
     rule.generation.synchronize && rule.products.exists(p, p.matches('^(cluster)?role(binding)?s$')) && rule.reads.exists(r, r.path == 'lookup')
 - id: irreplaceable-objects
   about: A synchronized rule generates a claim, a volume, a Namespace or a password
-  peer: Kyverno also deletes them when the trigger stops matching or the policy is deleted
-  what: Portcullis [deletes a generated claim, volume, Namespace or password only with its trigger](synchronize.md#when-an-object-is-deleted), so removing a label or a policy does not remove a tenant. A new trigger with the name of an old one does not inherit such an object, and gets no access outside its namespace until the object is gone
+  peer: Kyverno deletes them at once with their trigger, and also when the trigger stops matching or the policy is deleted
+  what: Portcullis [deletes a generated claim, volume, Namespace or password only after its trigger](synchronize.md#when-an-object-is-deleted), so removing a label or a policy does not remove a tenant. It first waits for a grace period of ten minutes, unless the trigger was a Namespace or has gone with one
   reason: Their data cannot be generated again, and belongs to one tenant
   advice: To remove a tenant, delete its trigger, or the objects that `portcullis triggers list` shows as `unclaimed`
   directions: [other-object]
@@ -122,11 +143,21 @@
 - id: custom-resources-wait
   about: A synchronized rule generates a custom resource
   peer: Kyverno deletes it at once
-  what: If a trigger stops matching, Portcullis deletes its generated custom resources only after a [grace period](synchronize.md#when-an-object-is-deleted) of ten minutes, even the policies of a service mesh. A new trigger with the name of an old one does not inherit them
+  what: If a trigger stops matching or is deleted, Portcullis deletes its generated custom resources only after a [grace period](synchronize.md#when-an-object-is-deleted) of ten minutes, even the policies of a service mesh. They go at once if the trigger is a deleted Namespace, or was in one
   reason: A custom resource can stand for a database or a bucket
   advice: Shorten `controllers.deletionGracePeriod` if they must go sooner
   directions: [other-object]
   policy: rule.generation.synchronize && rule.generation.customResources
+- id: recreated-triggers
+  about: A trigger is deleted and created again, and its synchronized rule generates data or custom resources
+  peer: Kyverno deletes the objects, and generates new ones
+  what: If a trigger [returns unchanged within the grace period](synchronize.md#a-new-trigger-with-an-old-name), it keeps its claims, volumes, Namespaces, passwords and custom resources. So recreating a trigger does not reset its password. If it returns with changes, those outside its namespace wait until you hand them over or delete them, and until then it gets no access outside its namespace
+  reason: "`kubectl replace --force` should destroy no data, and a new tenant with an old name should not get the old tenant's data"
+  advice: To reset a password, annotate its Secret with `portcullis/overwrite=true`. To hand objects over, run the command that `portcullis triggers list` prints
+  directions: [other-object]
+  policy: >-
+    rule.generation.synchronize && rule.resources != ['namespaces'] && (rule.generation.customResources || rule.products.exists(p,
+    p in ['persistentvolumeclaims', 'persistentvolumes', 'namespaces'] || p == 'secrets' && 'random' in rule.calls))
 - id: values-drawn-once
   about: A synchronized rule uses random values or the time
   peer: Kyverno writes new values whenever it runs the rule
