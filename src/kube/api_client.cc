@@ -59,6 +59,8 @@ struct ApiClient::Pending {
   net::HttpClient::CallId sent = 0;
   std::optional<net::Timer> failure;  // reports missing credentials from the loop
   std::optional<base::ByteBudget::Share> page;
+  // When the call began. It is set only if the response may correct the clock.
+  std::optional<ServerClock::Monotonic::time_point> began;
 };
 
 ApiClient::ApiClient(uv_loop_t* loop, ApiServer server, std::size_t list_bytes,
@@ -84,6 +86,7 @@ ApiClient::CallId ApiClient::Stream(const ApiRequest& request, net::HttpCallback
   const CallId id = ++last_id_;
   Pending& call = *(pending_[id] = std::make_unique<Pending>());
   call.callbacks = std::move(callbacks);
+  if (request.sets_clock) call.began = ServerClock::Monotonic::now();
   net::HttpRequest& http = call.request;
   http.url = (server_.is_tls ? "https://" : "http://") +
              HostAndPort(server_.certificate_name, server_.port) + server_.path;
@@ -167,6 +170,10 @@ void ApiClient::End(CallId id, net::HttpResponse& response) {
     response.error = "the response does not fit into the " + std::to_string(list_bytes() >> 20) +
                      " MiB of memory for lists";
   }
+  // Any other error may come from a proxy, which has its own clock.
+  const bool is_of_server = response.status / 100 == 2 || response.status == 404;
+  if (const auto& began = pending_.at(id)->began; began && is_of_server)
+    clock_.Observe(response.date, *began, ServerClock::Monotonic::now());
   if (response.status == 401 && server_.plugin != nullptr) server_.plugin->Forget();
   pending_.extract(id).mapped()->callbacks.on_end(response);
 }

@@ -24,6 +24,7 @@
 #include "base/error.h"
 #include "doc/value.h"
 #include "kube/config.h"
+#include "kube/server_clock.h"
 #include "net/http_client.h"
 
 namespace portcullis::kube {
@@ -49,6 +50,9 @@ struct ApiRequest {
   bool is_bulk = false;  // see net::HttpRequest
   // Of a page of a list: it fails beyond this size, or when the pages under way fill the budget.
   std::size_t page_bytes = 0;
+  // True if the response's `Date` header corrects ApiClient::clock. Set it only for a path that the
+  // API server answers itself: it passes on the header of an aggregated API or a proxied Service.
+  bool sets_clock = false;
 };
 
 // "/apis/apps/v1/namespaces/shop/deployments"; without `ns`, of all namespaces. Parts are escaped.
@@ -118,6 +122,8 @@ class ApiClient {
   void Cancel(CallId id);
 
   uv_loop_t* loop() const { return loop_; }
+  // Returns the API server's clock. Any thread may use it.
+  ServerClock& clock() { return clock_; }
   OpenWatches& watches() { return watches_; }
   std::size_t list_bytes() const { return lists_.limit(); }  // any thread
 
@@ -134,6 +140,7 @@ class ApiClient {
   std::uint64_t reload_trust_at_ = 0;  // by the loop's clock
   const std::unique_ptr<net::HttpTransport> http_;
   OpenWatches watches_;
+  ServerClock clock_;
   base::ByteBudget lists_;
   CallId last_id_ = 0;
   std::map<CallId, std::unique_ptr<Pending>> pending_;

@@ -3,7 +3,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <chrono>
 #include <utility>
 
 #include "doc/path.h"
@@ -25,9 +24,9 @@ std::string NewIdentity() {
   return std::string(host) + "_" + std::to_string(functions::RandomSource()());
 }
 
-std::int64_t MicrosNow() {
-  const auto now = std::chrono::system_clock::now().time_since_epoch();
-  return std::chrono::duration_cast<std::chrono::microseconds>(now).count();
+// Returns the time to write into the Lease. Only people and commands read it, and no replica does.
+std::int64_t MicrosNow(ApiClient& client) {
+  return client.clock().Now().time_since_epoch().count();
 }
 
 }  // namespace
@@ -94,7 +93,8 @@ void Election::See(const doc::Value& lease) {
 }
 
 void Election::Read() {
-  client_.Send({.target = path_, .silence = kLeaseSilence}, [this](const ApiAnswer& answer) {
+  const ApiRequest request{.target = path_, .silence = kLeaseSilence, .sets_clock = true};
+  client_.Send(request, [this](const ApiAnswer& answer) {
     if (answer.is_absent()) {
       is_gone_ = is_gone_ || lease_.exists();
       lease_.SeeNone();
@@ -110,7 +110,7 @@ void Election::Read() {
   });
 }
 
-void Election::Write() { Put(Annotated(lease_.Claimed(MicrosNow()))); }
+void Election::Write() { Put(Annotated(lease_.Claimed(MicrosNow(client_)))); }
 
 void Election::Put(const std::string& lease) {
   const bool is_new = !lease_.exists();
@@ -118,7 +118,8 @@ void Election::Put(const std::string& lease) {
   client_.Send({.target = is_new ? folder_ : path_,
                 .method = is_new ? "POST" : "PUT",
                 .body = lease,
-                .silence = kLeaseSilence},
+                .silence = kLeaseSilence,
+                .sets_clock = true},
                [this, begin](const ApiAnswer& answer) {
                  const bool is_other = answer.is_conflict() || answer.is_absent();
                  if (answer.ok()) {
@@ -171,7 +172,7 @@ void Election::GiveBack() {
   }
   client_.Send({.target = path_,
                 .method = "PUT",
-                .body = lease_.GivenBack(MicrosNow()),
+                .body = lease_.GivenBack(MicrosNow(client_)),
                 .silence = kLeaseSilence},
                [this](const ApiAnswer& answer) {
                  // Other replicas write annotations, above all during a rollout.

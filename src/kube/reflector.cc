@@ -152,7 +152,8 @@ void Reflector::List(const std::string& page) {
                         .accept = target_.metadata_only ? kMetadataListOnly : "application/json",
                         .silence = kSilenceTimeoutMilliseconds,
                         .new_connection = std::exchange(new_connection_, false),
-                        .page_bytes = page_size_.MaxBytes(limit)},
+                        .page_bytes = page_size_.MaxBytes(limit),
+                        .sets_clock = target_.sets_clock},
                        std::bind_front(&Reflector::OnPage, this, page, limit));
 }
 

@@ -48,6 +48,7 @@ struct WatchTarget {
   WatchLimit* limit = nullptr;
   // True if users wait for the target's changes. `limit` then prefers to give it a watch.
   bool is_urgent = false;
+  bool sets_clock = false;  // its lists correct the client's clock; see ApiRequest::sets_clock
 
   std::string Describe() const {
     return (name.empty() ? path : path + "/" + name) +
