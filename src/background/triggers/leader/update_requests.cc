@@ -1,6 +1,7 @@
 #include "background/triggers/leader/update_requests.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <span>
 #include <string_view>
@@ -73,7 +74,8 @@ base::Result<std::vector<RequestedWork>> WorkWithoutRequest(ClusterClient& clien
 }
 
 // Returns the work for an UpdateRequest with an admission request. Kyverno writes it before the API
-// server has stored the change, so the request may have been rejected.
+// server has stored the change, so the request may have been rejected. `admitted` is the
+// UpdateRequest's creationTimestamp, in Unix seconds.
 base::Result<std::vector<RequestedWork>> WorkOfRequest(ClusterClient& client,
                                                        const PolicyView& view,
                                                        const TriggerRule& rule, const Value& given,
@@ -89,6 +91,8 @@ base::Result<std::vector<RequestedWork>> WorkOfRequest(ClusterClient& client,
   if (ref.resource == nullptr)
     return base::Error(base::ErrorCode::kNotFound, "the resource of its trigger is not served");
   if (ref.resource->namespaced) ref.ns = request.ns;
+  // The age is taken first, because the request may be stored while the read is under way.
+  const std::chrono::seconds age(client.NowSeconds() - admitted);
   base::Arena arena;
   Value stored;
   if (ref.resource->is_stored && ref.is_valid()) {
@@ -105,7 +109,7 @@ base::Result<std::vector<RequestedWork>> WorkOfRequest(ClusterClient& client,
   } else if (needs_request || request.operation != Operation::kUpdate) {
     PC_ASSIGN(fate, FateOf(client, view, request, admitted, ref, stored));
   }
-  const Disposal disposal = DisposalOf(fate, admitted, NowSeconds());
+  const Disposal disposal = DisposalOf(fate, age);
   if (disposal == Disposal::kWait) return Transient("its request may still be stored");
   if (disposal != Disposal::kHandle) return out;
   if (needs_request) {

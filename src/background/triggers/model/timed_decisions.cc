@@ -39,21 +39,16 @@ std::string_view WhyRetriesEnd(Presence presence, base::ErrorCode error,
   return waited_seconds >= kDay ? "it still fails after a day" : "";
 }
 
-bool MayBeUnderWay(std::int64_t recorded_seconds, std::int64_t now_seconds) {
-  constexpr std::int64_t kLongestRequestSeconds = 40;  // the API server gives up after 34 seconds
-  return now_seconds - recorded_seconds < kLongestRequestSeconds;
+bool MayBeUnderWay(std::chrono::milliseconds age) {
+  constexpr std::chrono::seconds kLongestRequest(40);  // the API server gives up after 34 seconds
+  return age < kLongestRequest;
 }
 
-Disposal DisposalOf(std::optional<Fate> fate, std::int64_t recorded_seconds,
-                    std::int64_t now_seconds) {
-  constexpr std::int64_t kLongestUnreadableSeconds = 600;
-  if (!fate)
-    return now_seconds - recorded_seconds < kLongestUnreadableSeconds ? Disposal::kWait
-                                                                      : Disposal::kLose;
+Disposal DisposalOf(std::optional<Fate> fate, std::chrono::milliseconds age) {
+  constexpr std::chrono::minutes kLongestUnreadable(10);
+  if (!fate) return age < kLongestUnreadable ? Disposal::kWait : Disposal::kLose;
   if (*fate == Fate::kStored) return Disposal::kHandle;
-  return *fate == Fate::kUndecided && MayBeUnderWay(recorded_seconds, now_seconds)
-             ? Disposal::kWait
-             : Disposal::kDiscard;
+  return *fate == Fate::kUndecided && MayBeUnderWay(age) ? Disposal::kWait : Disposal::kDiscard;
 }
 
 }  // namespace portcullis::background

@@ -6,6 +6,7 @@
 // leader. The caller passes the time in, so all functions are pure. Unless stated otherwise, times
 // are milliseconds of a monotonic clock.
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string_view>
@@ -63,10 +64,10 @@ enum class Disposal : std::uint8_t {
   kLose,
 };
 // Decides what to do with a recorded request. `fate` is nullopt if its object could not be read.
-Disposal DisposalOf(std::optional<Fate> fate, std::int64_t recorded_seconds,
-                    std::int64_t now_seconds);
+// `age` is a time that has surely passed since the request was admitted.
+Disposal DisposalOf(std::optional<Fate> fate, std::chrono::milliseconds age);
 // Returns whether the request is so recent that the API server may still carry it out.
-bool MayBeUnderWay(std::int64_t recorded_seconds, std::int64_t now_seconds);
+bool MayBeUnderWay(std::chrono::milliseconds age);
 
 }  // namespace portcullis::background
 

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 
@@ -45,12 +46,12 @@ TEST(Decisions, FailuresDoNotCrowdOutOtherWork) {
 }
 
 TEST(Decisions, ARequestIsDiscardedOnlyOnceItCannotBeStored) {
-  EXPECT_EQ(DisposalOf(Fate::kStored, 100, 100'000), Disposal::kHandle);
-  EXPECT_EQ(DisposalOf(Fate::kRejected, 100, 100), Disposal::kDiscard);
-  EXPECT_EQ(DisposalOf(Fate::kUndecided, 100, 139), Disposal::kWait);
-  EXPECT_EQ(DisposalOf(Fate::kUndecided, 100, 140), Disposal::kDiscard);
-  EXPECT_EQ(DisposalOf(std::nullopt, 100, 699), Disposal::kWait);
-  EXPECT_EQ(DisposalOf(std::nullopt, 100, 700), Disposal::kLose);
+  EXPECT_EQ(DisposalOf(Fate::kStored, std::chrono::seconds(99900)), Disposal::kHandle);
+  EXPECT_EQ(DisposalOf(Fate::kRejected, std::chrono::seconds(0)), Disposal::kDiscard);
+  EXPECT_EQ(DisposalOf(Fate::kUndecided, std::chrono::seconds(39)), Disposal::kWait);
+  EXPECT_EQ(DisposalOf(Fate::kUndecided, std::chrono::seconds(40)), Disposal::kDiscard);
+  EXPECT_EQ(DisposalOf(std::nullopt, std::chrono::seconds(599)), Disposal::kWait);
+  EXPECT_EQ(DisposalOf(std::nullopt, std::chrono::seconds(600)), Disposal::kLose);
 }
 
 }  // namespace
