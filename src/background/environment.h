@@ -9,7 +9,6 @@
 #include <condition_variable>
 #include <cstddef>
 #include <cstdint>
-#include <ctime>
 #include <deque>
 #include <functional>
 #include <memory>
@@ -125,7 +124,7 @@ struct Environment : RuntimeOptions {
   std::atomic<std::size_t> polled{0};         // WatchLimit::polled
   PolicyMetrics policy_metrics;
   ViolationCounts violations;
-  const std::int64_t started = std::time(nullptr);
+  const std::chrono::steady_clock::time_point started = std::chrono::steady_clock::now();
   OwnWrites own_writes;
   MemoryTurns memory_turns;
   ThreadPool pool{client.scheduler()};

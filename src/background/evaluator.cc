@@ -167,14 +167,17 @@ base::Result<engine::Answer> Evaluator::Evaluate(const match::AdmissionRequest& 
 base::Result<std::optional<engine::Answer>> Evaluator::Attempt(
     const match::AdmissionRequest& request, engine::Options options, Interceptor* interceptor) {
   constexpr std::size_t kMaxShared = 32;
-  constexpr std::int64_t kShareSeconds = 3;
-  if (memo_.fetches.size() > kMaxShared || NowSeconds() - memo_since_ > kShareSeconds) {
+  constexpr std::chrono::seconds kLongestSharing(3);
+  const auto now = std::chrono::steady_clock::now();
+  if (memo_.fetches.size() > kMaxShared || now > memo_expiry_) {
     memo_ = pinned_;
-    memo_since_ = NowSeconds();
+    memo_expiry_ = now + kLongestSharing;
   }
   memo_.random_calls.clear();  // another object may lead to other calls
   const engine::Snapshot& snapshot = view_.catalog->snapshot();
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(30);
+  provider::Providers loaded = snapshot.providers;
+  if (client_.policy_clock() != nullptr) loaded.clock = client_.policy_clock();
+  const auto deadline = now + std::chrono::seconds(30);
   if (view_.types_for && options.part == engine::Part::kMutation) {
     types_ = view_.types_for(request.resource);
     options.types = types_.get();
@@ -206,8 +209,7 @@ base::Result<std::optional<engine::Answer>> Evaluator::Attempt(
     secrets_.Learn(request.old_object);
     lookup::Session session(client_.access(), memo_, scratch_, deadline);
     if (use_ == Use::kWrite) session.AllowEveryResource();
-    const lookup::ClusterProviders cluster(snapshot.providers, view_.catalog->files(), cache_,
-                                           session);
+    const lookup::ClusterProviders cluster(loaded, view_.catalog->files(), cache_, session);
     provider::Providers providers = cluster.providers();
     providers.settings = view_.settings;
     if (interceptor != nullptr) interceptor->Begin(providers);
@@ -234,7 +236,7 @@ base::Result<std::optional<engine::Answer>> Evaluator::Attempt(
     }
     AddErrors(stopped, answer, scratch_);
     if (base::Result<void> checked = CheckLookups(session); !checked.ok()) {
-      memo_since_ = 0;
+      memo_expiry_ = {};
       return checked.TakeError();
     }
     // An evaluation that read a value as the wrong type produces no objects, which must not be

@@ -4,6 +4,7 @@
 // Runs engine::Evaluate on stored objects, with lookups in the cluster. Calls block, and only one
 // thread may use an Evaluator.
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -119,7 +120,8 @@ class Evaluator {
   lookup::Cache cache_;
   lookup::Memo memo_;
   lookup::Memo pinned_;
-  std::int64_t memo_since_ = 0;
+  // Evaluations share `memo_` until this time.
+  std::chrono::steady_clock::time_point memo_expiry_;
   base::Arena scratch_;
   input::SecretMask secrets_;
   std::shared_ptr<const schema::TypeTable> types_;

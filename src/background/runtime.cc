@@ -139,6 +139,7 @@ Runtime::Runtime(RuntimeOptions options, std::unique_ptr<ClusterClient> client, 
       env_(std::move(options), *client_, log),
       current_(std::move(current)),
       recorded_(std::move(recorded)) {
+  client_->GiveTimeToPolicies();
   client_->RunOnLoop([&] {
     env_.stamp_name = DrawStampName();
     parts_ = std::make_unique<Parts>(*this);
@@ -326,7 +327,7 @@ void Runtime::OnAdmission(const std::shared_ptr<const Catalog>& catalog,
   }
   observation.catalog = catalog;
   observation.uid = object.uid;
-  observation.time = NowSeconds();
+  observation.time = client_->NowSeconds();
   if (is_reported && request.operation == Operation::kUpdate) {
     observation.replaces_version = CreationOf(request.old_object).version;
     if (!is_mutation) observation.content = ContentHash(request.object);

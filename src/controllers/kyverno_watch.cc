@@ -1,7 +1,6 @@
 #include "controllers/kyverno_watch.h"
 
-#include <ctime>
-
+#include "doc/accessors.h"
 #include "doc/path.h"
 #include "go/time.h"
 
@@ -15,7 +14,7 @@ std::vector<std::string_view> KyvernoLeasesFor(const Selection& enabled) {
   return out;
 }
 
-std::int64_t SecondsHeld(const doc::Value& lease) {
+std::int64_t SecondsHeld(const doc::Value& lease, std::int64_t now) {
   constexpr std::int64_t kClockSkewSeconds = 120;
   const doc::Value* spec = doc::Member(lease, "spec");
   if (spec == nullptr) return 0;
@@ -23,8 +22,7 @@ std::int64_t SecondsHeld(const doc::Value& lease) {
   const std::int64_t seconds =
       given != nullptr && given->is_int() ? given->as_int() : kClockSkewSeconds;
   const auto renewed = go::ParseRfc3339(spec->StringAt("renewTime"), {});
-  return renewed && renewed->seconds + seconds + kClockSkewSeconds > std::time(nullptr) ? seconds
-                                                                                        : 0;
+  return renewed && renewed->seconds + seconds + kClockSkewSeconds > now ? seconds : 0;
 }
 
 KyvernoWatch::KyvernoWatch(kube::ApiClient& client, telemetry::Log& log,
@@ -38,14 +36,23 @@ KyvernoWatch::KyvernoWatch(kube::ApiClient& client, telemetry::Log& log,
   std::vector<std::string_view> names =
       KyvernoLeasesFor({.reports = true, .generate = true, .cleanup = true});
   names.push_back(kKyvernoAdmissionLease);
-  const auto held_until = [this](const doc::Value& lease, const std::uint64_t*) {
-    return uv_now(loop_) + 1000 * static_cast<std::uint64_t>(SecondsHeld(lease));
+  const auto see = [this, &client](const doc::Value& lease, const SeenLease* before) {
+    const auto renewed = go::ParseRfc3339(doc::MapAt(lease, "spec").StringAt("renewTime"), {});
+    SeenLease seen{.renewed_seconds = renewed ? renewed->seconds : 0};
+    // `renewTime` is the time of Kyverno's node. A renewal that the watch shows has happened just
+    // now, whatever that time is.
+    const bool is_renewal = before != nullptr && seen.renewed_seconds > before->renewed_seconds;
+    const std::int64_t held =
+        SecondsHeld(lease, is_renewal ? seen.renewed_seconds : client.clock().NowSeconds());
+    seen.held_until = uv_now(loop_) + 1000 * static_cast<std::uint64_t>(held);
+    return seen;
   };
   for (const std::string_view name : names) {
-    leases_.emplace_back(
-        client, complaints_,
-        kube::WatchTarget{"/apis/coordination.k8s.io/v1/leases", std::string(name)}, held_until,
-        [this] { Refresh(); });
+    leases_.emplace_back(client, complaints_,
+                         kube::WatchTarget{.path = "/apis/coordination.k8s.io/v1/leases",
+                                           .name = std::string(name),
+                                           .sets_clock = true},
+                         see, [this] { Refresh(); });
   }
 }
 
@@ -57,9 +64,9 @@ void KyvernoWatch::Refresh() {
         informer.problem_status() == 403 || informer.problem_status() == 404;
     if (!is_known_ && !informer.is_synced() && !is_unavailable) return;
     for (const auto& [key, lease] : informer.entries()) {
-      if (lease.stored <= now) continue;
+      if (lease.stored.held_until <= now) continue;
       held.insert(key);
-      expiry_.StartWithin(lease.stored - now);
+      expiry_.StartWithin(lease.stored.held_until - now);
     }
   }
   if (std::exchange(is_known_, true) && held == held_) return;

@@ -26,8 +26,8 @@ inline constexpr std::string_view kKyvernoAdmissionLease = "kyverno";
 // controllers in `enabled`.
 std::vector<std::string_view> KyvernoLeasesFor(const Selection& enabled);
 // Returns how many seconds the Lease stays held without another renewal, or 0 if it expired long
-// ago.
-std::int64_t SecondsHeld(const doc::Value& lease);
+// ago. `now` is the API server's time, in Unix seconds.
+std::int64_t SecondsHeld(const doc::Value& lease, std::int64_t now);
 
 class KyvernoWatch {
  public:
@@ -42,6 +42,13 @@ class KyvernoWatch {
   }
 
  private:
+  struct SeenLease {
+    // The Lease's `renewTime`, in Unix seconds.
+    std::int64_t renewed_seconds = 0;
+    // When the Lease expires, in milliseconds of the event loop's clock.
+    std::uint64_t held_until = 0;
+  };
+
   void Refresh();
 
   telemetry::Log& log_;
@@ -49,8 +56,7 @@ class KyvernoWatch {
   uv_loop_t* const loop_;
   telemetry::Troubles troubles_;
   telemetry::Complaints complaints_;
-  // These informers store the time at which each Lease expires, on the event loop's clock.
-  std::deque<kube::Informer<std::uint64_t>> leases_;
+  std::deque<kube::Informer<SeenLease>> leases_;
   net::Timer expiry_;
   std::set<std::pair<std::string, std::string>> held_;
   bool is_known_ = false;

@@ -161,7 +161,7 @@ bool ObjectChecks::IsResultExpected(const ReportComparison::Difference& differen
         survey_.grants.Allows(Component::kReports, {"list", resource_->group, resource_->plural});
   constexpr std::int64_t kScanDelaySeconds = 300;
   return may_list->second && (difference.time_seconds > changed ||
-                              background::NowSeconds() - changed > kScanDelaySeconds);
+                              survey_.client.NowSeconds() - changed > kScanDelaySeconds);
 }
 
 bool ObjectChecks::RunsInKyverno(const PolicyEntry& policy) const {

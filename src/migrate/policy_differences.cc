@@ -56,7 +56,7 @@ void CheckExpiredExceptions(const Survey& survey, Findings& findings) {
   for (const world::PolicySource& source : survey.builder->policies().all()) {
     if (source.document.kind != "PolicyException") continue;
     const auto end = policy::kyverno::KnownEndOfLife(source.document.root);
-    if (end && *end <= background::NowSeconds())
+    if (end && *end <= survey.client.NowSeconds())
       findings.Attention(
           "exception-expired", Describe(source.document.root),
           "its TTL label has run out. Kyverno still applies it, but in Portcullis it "

@@ -133,7 +133,7 @@ base::Result<std::vector<Effect>> EffectsOfEndingPrediction(background::ClusterC
             background::Backlog::Read(client, portcullis.ns, "portcullis"));
   AddBacklog(backlog, out);
   PC_ASSIGN(background::StoredState stored, ReadJournalOf(client, portcullis));
-  NoteUpgrade(view, stored.checkpoint);
+  NoteUpgrade(view, client.NowSeconds(), stored.checkpoint);
   PC_TRY(AddChanges(client, view, enabled, stored, out));
   for (const auto& [id, record] : stored.checkpoint.rules) {
     if (record.api_version.empty() && !record.is_removed)

@@ -127,10 +127,9 @@ class StatusReader {
     constexpr std::int64_t kLongestSilenceSeconds = 60;
     const Value spec = MapAt(leader, "spec");
     // A leader that is deleted together with its permissions cannot release its Lease.
-    out_.has_leader =
-        !out_.lacks_worker && !spec.StringAt("holderIdentity").empty() &&
-        background::NowSeconds() - background::SecondsOf(spec.StringAt("renewTime")) <=
-            kLongestSilenceSeconds;
+    out_.has_leader = !out_.lacks_worker && !spec.StringAt("holderIdentity").empty() &&
+                      client_.NowSeconds() - background::SecondsOf(spec.StringAt("renewTime")) <=
+                          kLongestSilenceSeconds;
     return {};
   }
 
@@ -158,7 +157,7 @@ class StatusReader {
                      if (NameOf(configuration) != name) return;
                      const std::int64_t created = background::CreationOf(configuration).seconds;
                      is_registered = HasWebhookForPolicies(configuration) || own.is_null() ||
-                                     background::NowSeconds() - created > kStartupSeconds;
+                                     client_.NowSeconds() - created > kStartupSeconds;
                    }));
     if (!is_registered) out_.kyverno_enforces.push_back("Kyverno has not registered " + name);
     return {};
@@ -213,7 +212,8 @@ class StatusReader {
     if (!enabled.ok() || !own.Switch("kyverno-compat", false)) return {};
     for (const std::string_view name : controllers::KyvernoLeasesFor(*enabled)) {
       PC_ASSIGN(const Value lease, GetLease(ns, name));
-      out_.waits_for_kyverno = out_.waits_for_kyverno || controllers::SecondsHeld(lease) > 0;
+      out_.waits_for_kyverno =
+          out_.waits_for_kyverno || controllers::SecondsHeld(lease, client_.NowSeconds()) > 0;
     }
     return {};
   }

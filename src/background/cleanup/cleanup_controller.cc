@@ -72,7 +72,7 @@ base::Result<void> RunIfDue(Environment& env, const Writer& writer, const Policy
   const bool is_edited = IntegerAt(stored, {"metadata", "generation"}) > 1;
   last = std::max({last, is_edited ? LastWriteOf(stored).by_anyone : CreationOf(stored).seconds,
                    SecondsOf(MapAt(stored, "status").StringAt("lastExecutionTime"))});
-  const std::int64_t now = NowSeconds();
+  const std::int64_t now = env.client.NowSeconds();
   if (NextRun(policy, last).value_or(now + 1) > now) return {};
   if (const base::Result<void> ran = CleanUp(env, writer, view, policy); !ran.ok()) {
     if (!writer.may_write() || ++attempts < kMaxRuns) return ran.error();
@@ -111,7 +111,7 @@ void CleanupController::Update() {
     const std::int64_t digest =
         policy.digest ^ static_cast<std::int64_t>(env_.view->catalog->AttachedDigest(0));
     if (schedule.token != nullptr && schedule.digest == digest) continue;
-    schedule = {digest, policy.uid.empty() ? NowSeconds() : schedule.last,
+    schedule = {digest, policy.uid.empty() ? env_.client.NowSeconds() : schedule.last,
                 std::make_shared<bool>()};
     queue_.Hurry(policy.Describe());
   }
@@ -153,10 +153,10 @@ void CleanupController::Reconcile(const std::string& key,
           schedules_[key].attempts = ran.attempts;
         }
         done({ran.failed, 2000});
-        // The wall clock can jump, so long waits are taken in parts.
+        // The API server's clock can jump, so long waits are taken in parts.
         if (ran.next)
-          queue_.Add(key, static_cast<std::uint64_t>(
-                              std::clamp<std::int64_t>(*ran.next - NowSeconds(), 1, 3600)) *
+          queue_.Add(key, static_cast<std::uint64_t>(std::clamp<std::int64_t>(
+                              *ran.next - env_.client.NowSeconds(), 1, 3600)) *
                               1000);
       });
 }

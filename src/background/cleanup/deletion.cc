@@ -63,8 +63,8 @@ std::vector<ResourcePtr> ResourcesToClean(const PolicyEntry& policy, const ApiRe
 
 }  // namespace
 
-std::optional<std::int64_t> ExpiryOf(const Value& object) {
-  const auto ttl = policy::kyverno::ReadTimeToLive(object, NowSeconds());
+std::optional<std::int64_t> ExpiryOf(const Value& object, std::int64_t now) {
+  const auto ttl = policy::kyverno::ReadTimeToLive(object, now);
   return ttl && ttl->error.empty() && !IsTerminating(object) ? std::optional(ttl->end)
                                                              : std::nullopt;
 }
@@ -106,8 +106,9 @@ base::Result<void> Deleter::Authorize(const ObjectRef& ref, const controllers::P
 }
 
 base::Result<void> Deleter::Expire(const ResourcePtr& resource, const Value& object) {
-  const std::optional<std::int64_t> expiry = ExpiryOf(object);
-  if (!expiry || *expiry > NowSeconds()) return {};
+  const std::int64_t now = writer_.client.NowSeconds();
+  const std::optional<std::int64_t> expiry = ExpiryOf(object, now);
+  if (!expiry || *expiry > now) return {};
   // A PolicyException for containers is kept after its expiry, because it still restricts the
   // images of the Pods that it admitted.
   if (resource->kind == "PolicyException" && model::DecodeException(object).containers) return {};

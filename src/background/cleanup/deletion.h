@@ -56,8 +56,8 @@ class Deleter {
 };
 
 // Returns when the object's TTL ends, or nullopt if it has no valid TTL or is already being
-// deleted.
-std::optional<std::int64_t> ExpiryOf(const doc::Value& object);
+// deleted. For an object without a creationTimestamp, a duration counts from `now`.
+std::optional<std::int64_t> ExpiryOf(const doc::Value& object, std::int64_t now);
 // Returns the first time after `last` on the policy's schedule, or nullopt if there is none.
 std::optional<std::int64_t> NextRun(const PolicyEntry& policy, std::int64_t last);
 

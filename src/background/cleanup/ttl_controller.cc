@@ -47,24 +47,27 @@ void TtlController::Watch(const ResourcePtr& resource) {
                         .label_selector = std::string(policy::kyverno::kTtlLabel),
                         .metadata_only = true,
                         .limit = env_.watch_limit},
-      [](const doc::Value& object, const Expiry*) { return ExpiryOf(object); }, [] {});
+      [this](const doc::Value& object, const Expiry*) {
+        return ExpiryOf(object, env_.client.NowSeconds());
+      },
+      [] {});
   watched.expiries->Observe(
       [this, resource](const auto& key, const Expiry* before, const Expiry* after) {
         const std::string queued = ObjectRef{resource, key.first, key.second}.Key();
         if (after == nullptr || !*after) {
           queue_.Remove(queued);
-        } else if (before == nullptr || *before != *after || **after <= NowSeconds()) {
+        } else if (before == nullptr || *before != *after || **after <= env_.client.NowSeconds()) {
           Schedule(queued, **after);
         }
       });
 }
 
-// Queues the object for its expiry time. It waits at most ten minutes at once, because the wall
-// clock can jump.
+// Queues the object for its expiry time. It waits at most ten minutes at once, because the API
+// server's clock can jump.
 void TtlController::Schedule(const std::string& key, std::int64_t expiry) {
-  queue_.Hurry(
-      key,
-      static_cast<std::uint64_t>(std::clamp<std::int64_t>(expiry - NowSeconds(), 0, 600)) * 1000);
+  queue_.Hurry(key, static_cast<std::uint64_t>(
+                        std::clamp<std::int64_t>(expiry - env_.client.NowSeconds(), 0, 600)) *
+                        1000);
 }
 
 void TtlController::Reconcile(const std::string& key, const controllers::WorkQueue::Done& done) {
@@ -76,7 +79,7 @@ void TtlController::Reconcile(const std::string& key, const controllers::WorkQue
   const auto& entries = watched->second.expiries->entries();
   const auto entry = entries.find({ref.ns, ref.name});
   if (entry == entries.end() || !entry->second.stored) return done({});
-  if (*entry->second.stored > NowSeconds()) {
+  if (*entry->second.stored > env_.client.NowSeconds()) {
     done({});
     return Schedule(key, *entry->second.stored);
   }

@@ -57,9 +57,14 @@ void ClusterClient::Connect(kube::ApiServer server, std::size_t list_bytes,
                             std::unique_ptr<net::HttpTransport> transport) {
   uv_loop_init(&loop_);
   api_.emplace(&loop_, std::move(server), list_bytes, std::move(transport));
+  server_clock_ = &api_->clock();
   fetcher_.emplace(*api_, [this] { WakeWaiters(); });
   wakeup_.emplace(&loop_, [this] { RunPosted(); });
   access_.submit = std::bind_front(&lookup::Fetcher::Submit, &*fetcher_);
+}
+
+std::int64_t ClusterClient::NowNanoseconds() const {
+  return std::chrono::nanoseconds(Now().time_since_epoch()).count();
 }
 
 void ClusterClient::Wait(std::unique_lock<std::mutex>& lock, std::condition_variable& changed,
@@ -288,7 +293,8 @@ base::Result<void> ClusterClient::Discover() {
   auto found = std::make_shared<ApiResources>();
   for (const std::string_view root : {"/api", "/apis"}) {
     base::Arena arena;
-    const kube::ApiAnswer answer = Call({.target = root, .accept = kube::kDiscoveryForm}, arena);
+    const kube::ApiAnswer answer =
+        Call({.target = root, .accept = kube::kDiscoveryForm, .sets_clock = true}, arena);
     if (!answer.ok()) return ErrorOf("discover resources", answer);
     if (answer.object.StringAt("kind") != "APIGroupDiscoveryList")
       return base::Error(
@@ -297,7 +303,9 @@ base::Result<void> ClusterClient::Discover() {
     found->Add(answer.object);
   }
   const std::lock_guard lock(mutex_);
-  discovered_ = NowSeconds();
+  discovery_is_fresh_until_ =
+      std::chrono::floor<std::chrono::seconds>(std::chrono::steady_clock::now()) +
+      std::chrono::seconds(1);
   if (resources_ == nullptr || *resources_ != *found) resources_ = std::move(found);
   return {};
 }
@@ -311,7 +319,7 @@ base::Result<ResourcePtr> ClusterClient::ResourceOf(std::string_view api_version
                                                     std::string_view kind) {
   std::unique_lock lock(mutex_);
   ResourcePtr found = resources_ == nullptr ? nullptr : resources_->FindKind(api_version, kind);
-  if (found == nullptr && discovered_ != NowSeconds()) {
+  if (found == nullptr && std::chrono::steady_clock::now() >= discovery_is_fresh_until_) {
     lock.unlock();
     PC_TRY(Discover());
     found = resources()->FindKind(api_version, kind);

@@ -5,6 +5,7 @@
 // connection and no memory budget with admission.
 
 #include <atomic>
+#include <chrono>
 #include <condition_variable>
 #include <cstddef>
 #include <cstdint>
@@ -27,6 +28,7 @@
 #include "kube/page_size.h"
 #include "lookup/fetcher.h"
 #include "lookup/session.h"
+#include "provider/providers.h"
 
 namespace portcullis::background {
 
@@ -50,7 +52,7 @@ struct ListOptions {
   int retries = kube::kMaxRetries;
 };
 
-class ClusterClient {
+class ClusterClient final : private provider::Clock {
  public:
   // `log` is borrowed. `lookup_bytes` bounds the responses that evaluations hold, and
   // `list_bytes` the pages of lists.
@@ -59,7 +61,7 @@ class ClusterClient {
   // For a simulation: it starts no thread, and `scheduler`, which is borrowed, runs the loop.
   ClusterClient(Scheduler& scheduler, std::unique_ptr<net::HttpTransport> transport,
                 telemetry::Log& log, std::size_t lookup_bytes);
-  ~ClusterClient();
+  ~ClusterClient() override;
   ClusterClient(const ClusterClient&) = delete;
   ClusterClient& operator=(const ClusterClient&) = delete;
 
@@ -67,6 +69,15 @@ class ClusterClient {
   void Post(std::function<void()> task);
   // Only the event loop's thread may use this client.
   kube::ApiClient& api() { return *api_; }
+  // Returns the API server's time, which the controllers use instead of this machine's clock. It is
+  // known after the first discovery. Any thread may call these two.
+  kube::ServerClock::Time Now() const { return server_clock_->Now(); }
+  std::int64_t NowSeconds() const { return server_clock_->NowSeconds(); }
+  // Makes policies see that time too, instead of the clock with which they were loaded. Call it
+  // before the first evaluation.
+  void GiveTimeToPolicies() { policy_clock_ = this; }
+  // Returns the clock for an Evaluator, or null if the policies keep their own.
+  const provider::Clock* policy_clock() const { return policy_clock_; }
   // Null unless this is a simulation.
   Scheduler* scheduler() const { return scheduler_; }
   // Returns the settings for lookups. Configure them before the first evaluation.
@@ -121,6 +132,7 @@ class ClusterClient {
   base::Result<ResourcePtr> ResourceOf(std::string_view api_version, std::string_view kind);
 
  private:
+  std::int64_t NowNanoseconds() const override;
   void Connect(kube::ApiServer server, std::size_t list_bytes,
                std::unique_ptr<net::HttpTransport> transport);
   // Every blocking call waits here. `lock` holds `mutex_`, and `changed` is notified when `is_done`
@@ -137,6 +149,8 @@ class ClusterClient {
   Scheduler* const scheduler_ = nullptr;
   uv_loop_t loop_{};
   std::optional<kube::ApiClient> api_;
+  kube::ServerClock* server_clock_ = nullptr;  // the clock of `api_`
+  const provider::Clock* policy_clock_ = nullptr;
   std::optional<lookup::Fetcher> fetcher_;
   std::optional<net::Wakeup> wakeup_;
   std::atomic<bool> interrupted_{false};
@@ -148,7 +162,8 @@ class ClusterClient {
   std::vector<std::function<void()>> posted_;
   std::shared_ptr<const ApiResources> resources_;
   std::map<std::pair<std::string, bool>, kube::PageSize> page_sizes_;  // by resource, metadata_only
-  std::int64_t discovered_ = 0;
+  // Until this time, an unknown kind starts no further discovery.
+  std::chrono::steady_clock::time_point discovery_is_fresh_until_;
   std::thread thread_;
 };
 

@@ -86,7 +86,7 @@ void EventRecorder::Send(const std::string& key, const controllers::WorkQueue::D
   --tokens_;
   refill_.StartWithin(1000);
   base::Arena arena;
-  std::string now = go::FormatRfc3339({NowSeconds(), 0, 0});
+  std::string now = go::FormatRfc3339({env_.client.NowSeconds(), 0, 0});
   now.insert(now.size() - 1, ".000000");
   const Value repeats = series.count < 2
                             ? Value()

@@ -120,7 +120,7 @@ ReportQueue::Outcome ReportQueue::Write(const Item& item, const Listed& listed, 
   for (const Observation& one : item.observations) {
     if (one.IsAbout(*object)) {
       confirmed.push_back(one);
-    } else if (NowSeconds() - one.time < kLongestAdmissionSeconds &&
+    } else if (client.NowSeconds() - one.time < kLongestAdmissionSeconds &&
                (object->is_null() || CreationOf(*object).version == one.replaces_version)) {
       out.unwritten.push_back(one);
     }

@@ -123,7 +123,7 @@ void ReportScanner::WatchReports() {
 void ReportScanner::Update() {
   std::uint64_t digest = 0;
   for (const ViewPtr& view : views()) {
-    digest += view->catalog->AttachedDigest(NowSeconds());
+    digest += view->catalog->AttachedDigest(env_.client.NowSeconds());
     for (const PolicyEntry& policy : view->catalog->policies())
       digest += static_cast<std::uint64_t>(policy.digest);
   }
@@ -165,7 +165,7 @@ void ReportScanner::Settle() {
   for (const ViewPtr& view : views()) common += view->catalog->bindings_digest();
   Digests all{{"", common}};
   admission_only_.clear();
-  const std::int64_t now = NowSeconds();
+  const std::int64_t now = env_.client.NowSeconds();
   webhooks::MatchCache<std::vector<ResourcePtr>> matching;
   for (const ViewPtr& view : views()) {
     for (const PolicyEntry& policy : view->catalog->policies()) {

@@ -234,8 +234,8 @@ base::Result<std::vector<Finding>> ReportSync::Sync(const ApiResource& resource,
   // If another writer keeps undoing this update, it is left to a later change or scan.
   if (!stored.is_null() && writer_.BacksOff(write, stored)) return std::vector<Finding>();
 
-  const Value now =
-      MapWithoutUnset(arena, {{"seconds", Value::Int(NowSeconds())}, {"nanos", Value::Int(0)}});
+  const Value now = MapWithoutUnset(
+      arena, {{"seconds", Value::Int(writer_.client.NowSeconds())}, {"nanos", Value::Int(0)}});
   for (Value& result : results) {
     const auto known = timestamped.find(ResultsDigest({&result, 1}));
     result = known != timestamped.end() ? known->second

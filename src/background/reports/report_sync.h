@@ -27,8 +27,8 @@ struct Observation {
   std::string uid = {};
   std::uint64_t content = 0;          // ContentHash
   std::int64_t replaces_version = 0;  // for an update, the old resourceVersion
-  std::int64_t time = 0;
-  bool only_corrects = false;  // the findings may only replace an error
+  std::int64_t time = 0;              // the API server's time at admission, in Unix seconds
+  bool only_corrects = false;         // the findings may only replace an error
   // A copy of a finding that has no pointer to its policy.
   struct Result {
     std::string json;         // Finding::ToValue

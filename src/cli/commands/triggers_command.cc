@@ -90,17 +90,19 @@ base::Result<int> RunTriggersIn(const Args& args, const webhooks::WebhookTarget&
     return base::Error(base::ErrorCode::kNotFound,
                        "there is no Lease " + ns + "/" + target.service_name +
                            "-controllers; enable a controller, or check --service");
-  PC_ASSIGN(const doc::Value lease, client.Get(path, arena));
+  const kube::ApiAnswer lease = client.Call({.target = path, .sets_clock = true}, arena);
+  if (!lease.ok() && !background::IsMissing(lease))
+    return background::ErrorOf("get " + path, lease);
   const doc::Value controller_annotations =
       doc::MapAt(doc::MapAt(controllers, "metadata"), "annotations");
-  if (kube::PausesControllers(lease) ||
+  if (kube::PausesControllers(lease.object) ||
       controller_annotations.StringAt(background::kPausedAnnotation) == "true")
     std::fputs("warning: the controllers are paused\n", stderr);
   constexpr std::int64_t kMaxLeaseAgeSeconds = 60;
   const std::int64_t renewed_seconds =
       background::SecondsOf(doc::MapAt(controllers, "spec").StringAt("renewTime"));
   if (doc::MapAt(controllers, "spec").StringAt("holderIdentity").empty() ||
-      background::NowSeconds() - renewed_seconds > kMaxLeaseAgeSeconds)
+      client.NowSeconds() - renewed_seconds > kMaxLeaseAgeSeconds)
     std::fputs("warning: no replica runs the controllers, so the backlog may be out of date\n",
                stderr);
   if (retries) {

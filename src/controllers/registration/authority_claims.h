@@ -4,8 +4,8 @@
 // Tracks which certificate authorities the webhooks must trust. Replicas have certificates from
 // different authorities during a rollout, or while a new Secret reaches them one by one. So each
 // replica claims the authorities that it needs in an annotation of the Lease, and the leader
-// registers all claimed authorities. A claim ends ten minutes after its last renewal. Times are
-// seconds since 1970. The class is not thread-safe.
+// registers all claimed authorities. A claim ends ten minutes after its last renewal. Times are the
+// API server's, in seconds since 1970. The class is not thread-safe.
 
 #include <cstdint>
 #include <map>

@@ -49,7 +49,7 @@ Registration::Registration(Manager& manager, RegistrationOptions options, teleme
   manager.OnBeat([this] { OnBeat(); });
   election_.Share(AuthorityClaims::kAnnotation, [this](std::string_view claims) {
     FollowTrust();
-    return claims_.Update(claims, gate_.Needed(), std::time(nullptr));
+    return claims_.Update(claims, gate_.Needed(), client_.clock().NowSeconds());
   });
   for (std::size_t i = 0; i < webhooks_.size(); ++i) {
     webhooks_[i].watch = std::make_unique<kube::ObjectWatch>(client_, complaints_,

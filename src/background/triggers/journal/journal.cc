@@ -151,7 +151,7 @@ void JournalWriter::Send(std::size_t shard, bool creates) {
     data.Set(key, Value::String(packed));
   const std::string name = JournalName(env_, shard);
   const std::string path = kube::CollectionPath("", "v1", "secrets", env_.ns);
-  const std::string now = std::to_string(NowSeconds());
+  const std::string now = std::to_string(env_.client.NowSeconds());
   // All replicas write to the shards with requests, and count each other by their stamps there.
   // Only the leader writes to the other shards, so those need no stamp.
   const Value stamp = std::ranges::count(kRequestShards, shard) != 0 ? Value::String(now) : Value();
@@ -193,7 +193,7 @@ void JournalWriter::Send(std::size_t shard, bool creates) {
     }
     if (creates && answer.is_conflict()) return Send(shard, /*creates=*/false);
     if (answer.ok()) {
-      shards_[shard].pace.Count(answer.object, uv_now(env_.loop()));
+      shards_[shard].pace.Count(answer.object, env_.client.NowSeconds(), uv_now(env_.loop()));
       return finish(true, {}, MetadataField(answer.object, "resourceVersion"));
     }
     if (creates || !IsMissing(answer)) return finish(false, answer.problem);

@@ -1,7 +1,6 @@
 #include "background/triggers/journal/recorded_request.h"
 
 #include <algorithm>
-#include <chrono>
 #include <string_view>
 
 #include "background/cluster/objects.h"
@@ -105,7 +104,8 @@ Value WithoutContent(const Value& object, base::Arena& arena) {
 
 // Encodes the request as a journal entry, however large it is.
 JournalEntry WholeEntryFor(const match::AdmissionRequest& request,
-                           std::span<const TriggerRule* const> rules, bool is_excluded) {
+                           std::span<const TriggerRule* const> rules, bool is_excluded,
+                           kube::ServerClock::Time now) {
   base::Arena arena;
   const Value after = request.object;
   const Value before = WithoutManagedFields(request.old_object, arena);
@@ -139,19 +139,18 @@ JournalEntry WholeEntryFor(const match::AdmissionRequest& request,
   const std::string text = json::ToString(
       MapWithoutUnset(arena, {{"version", Value::Int(undo.is_null() ? 1 : 2)},
                               {"undo", undo},
-                              {"time", Value::Int(NowSeconds())},
+                              {"time", Value::Int(kube::ServerClock::UnixSeconds(now))},
                               {is_excluded ? "excludedFrom" : "rules", ids.Build(arena)},
                               {"request", recorded}}));
   const std::string object =
       DigestOfObject(request.resource.group, request.resource.resource, request.ns, request.name);
-  const auto now = std::chrono::duration_cast<std::chrono::microseconds>(
-      std::chrono::system_clock::now().time_since_epoch());
   const auto digest_of = [&arena](std::string_view type, std::string_view name) {
     return webhooks::ShortDigest(arena.Join({type, "/", name}), 16);
   };
   const bool is_cluster_scoped = request.ns.empty() || IsAboutNamespace(request);
   return {.shard = ShardOf(kRequestShards, object, !rules.front()->policy->info->ns.empty()),
-          .key = object + "." + std::to_string(now.count()) + "." + webhooks::ShortDigest(text, 8),
+          .key = object + "." + std::to_string(now.time_since_epoch().count()) + "." +
+                 webhooks::ShortDigest(text, 8),
           .packed = PackEntry(text),
           .summary = is_excluded ? RequestSummary() : RequestSummary::Of(request),
           .namespace_digest = is_cluster_scoped ? "" : digest_of("namespace", request.ns),
@@ -246,15 +245,16 @@ bool HasNoEffect(const match::AdmissionRequest& request) {
 }
 
 JournalEntry EntryFor(const match::AdmissionRequest& request,
-                      std::span<const TriggerRule* const> rules, bool is_excluded) {
-  JournalEntry whole = WholeEntryFor(request, rules, is_excluded);
+                      std::span<const TriggerRule* const> rules, bool is_excluded,
+                      kube::ServerClock::Time now) {
+  JournalEntry whole = WholeEntryFor(request, rules, is_excluded, now);
   if (FitsJournal(whole.packed) || request.operation != Operation::kUpdate ||
       std::ranges::any_of(rules, &TriggerRule::reads_old_content))
     return whole;
   base::Arena arena;
   match::AdmissionRequest reduced = request;
   reduced.old_object = WithoutContent(request.old_object, arena);
-  return WholeEntryFor(reduced, rules, is_excluded);
+  return WholeEntryFor(reduced, rules, is_excluded, now);
 }
 
 base::Result<Value> ParseEntry(const std::string& text, base::Arena& arena) {

@@ -34,7 +34,8 @@ struct RequestSummary {
 struct JournalEntry {
   // The number of the Secret that gets the entry.
   std::size_t shard = 0;
-  // The key has the form OBJECT_DIGEST.TIME.REQUEST_DIGEST, so one object's requests sort by time.
+  // The key has the form OBJECT_DIGEST.TIME.REQUEST_DIGEST, with the API server's time in
+  // microseconds. One replica's entries about an object sort in the order of their recording.
   std::string key;
   // The request and the IDs of its rules, as gzipped JSON in base64.
   std::string packed;
@@ -72,9 +73,10 @@ bool HasNoEffect(const match::AdmissionRequest& request);
 //
 // `is_excluded` says that the rules exclude the requesting user, so the entry runs no rule. It only
 // shows who made the change: if Ann's deletion is rejected and the excluded Bob then deletes the
-// object, Ann's request must not look successful.
+// object, Ann's request must not look successful. `now` is the API server's time.
 JournalEntry EntryFor(const match::AdmissionRequest& request,
-                      std::span<const TriggerRule* const> rules, bool is_excluded);
+                      std::span<const TriggerRule* const> rules, bool is_excluded,
+                      kube::ServerClock::Time now);
 // Parses the JSON of an entry. The member `request` of the result is the AdmissionRequest. If its
 // `oldObject` was stored as a patch to save room, the function rebuilds it.
 base::Result<doc::Value> ParseEntry(const std::string& text, base::Arena& arena);
@@ -94,8 +96,9 @@ bool StartsBetween(const match::AdmissionRequest& other, const match::AdmissionR
 bool ChangesMore(const match::AdmissionRequest& other, const match::AdmissionRequest& request);
 
 // Returns whether the API server has carried out the request, has rejected it, or shows no result
-// yet. `admitted` is the time of admission, in Unix seconds. `stored` is the object `ref` as it was
-// seen after that, or null if it did not exist. It blocks on the API server, so call it from a job.
+// yet. `admitted` is the API server's time at admission, in Unix seconds. `stored` is the object
+// `ref` as it was seen after that, or null if it did not exist. It blocks on the API server, so
+// call it from a job.
 base::Result<Fate> FateOf(ClusterClient& client, const PolicyView& view,
                           const match::AdmissionRequest& request, std::int64_t admitted,
                           const ObjectRef& ref, const doc::Value& stored);

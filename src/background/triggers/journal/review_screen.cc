@@ -211,8 +211,8 @@ void ReviewScreen::Compare(ReviewToRecord& review, const ApiResource& resource,
 void ReviewScreen::Record(const ReviewToRecord& review) {
   const std::shared_ptr<Receipt> receipt = review.receipt;
   const bool is_rejected = review.otherwise == Unrecorded::kRejected;
-  JournalEntry entry =
-      EntryFor(review.request, review.rules, review.otherwise == Unrecorded::kExcluded);
+  JournalEntry entry = EntryFor(review.request, review.rules,
+                                review.otherwise == Unrecorded::kExcluded, env_.client.Now());
   const auto done = [receipt, recorded = callbacks_.recorded](bool is_stored) {
     receipt->store(is_stored || receipt->is_optional ? Recording::kStored : Recording::kFailed);
     recorded();

@@ -29,9 +29,8 @@ base::Result<StoredState> ReadState(ClusterClient& client, const RuntimeOptions&
   return out;
 }
 
-void NoteUpgrade(const PolicyView& view, Checkpoint& checkpoint) {
+void NoteUpgrade(const PolicyView& view, std::int64_t now, Checkpoint& checkpoint) {
   if (checkpoint.upgraded_at) return;
-  const std::int64_t now = NowSeconds();
   checkpoint.upgraded_at = checkpoint.start == 0 ? 0 : now;
   // Portcullis 0.2 and earlier did not store which mutations were waiting for the user's approval,
   // so all existing targets of such a rule count as waiting.

@@ -5,6 +5,7 @@
 // state). It also warns when the journal cannot tell which triggers still need a rule, such as the
 // Namespaces that were created while Portcullis was uninstalled.
 
+#include <cstdint>
 #include <map>
 #include <set>
 #include <string>
@@ -39,8 +40,9 @@ void WarnOfUnknownTriggers(Environment& env, std::string_view reason,
 void WarnOfNewJournal(Environment& env);
 
 // Fills in the fields that a checkpoint lacks if it is new, or if Portcullis 0.2 or earlier wrote
-// it last. It leaves any other checkpoint unchanged.
-void NoteUpgrade(const PolicyView& view, Checkpoint& checkpoint);
+// it last. It leaves any other checkpoint unchanged. `now` is the API server's time, in Unix
+// seconds.
+void NoteUpgrade(const PolicyView& view, std::int64_t now, Checkpoint& checkpoint);
 
 }  // namespace portcullis::background
 

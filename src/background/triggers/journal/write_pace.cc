@@ -32,10 +32,10 @@ std::uint64_t StoredBytes(const doc::Value& secret) {
 }
 
 // Returns how many replicas have written to the Secret in the last minute, according to their
-// stamps. A stamp may be up to a minute in the future, because the replicas' clocks can differ.
-std::uint64_t RecentWriters(const doc::Value& secret) {
+// stamps. A stamp may be up to a minute in the future, because the clocks of several API servers
+// can differ.
+std::uint64_t RecentWriters(const doc::Value& secret, std::int64_t now) {
   constexpr std::int64_t kRecentSeconds = 60;
-  const std::int64_t now = NowSeconds();
   const doc::Value annotations = MapAt(MapAt(secret, "metadata"), "annotations");
   std::uint64_t count = 0;
   for (const auto& [name, value] : annotations.as_map()) {
@@ -59,8 +59,9 @@ bool WritePace::AllowsWrite(std::uint64_t now) const {
   return paced_until_ <= now + MillisecondsFor(kBytesAtOnce);
 }
 
-void WritePace::Count(const doc::Value& secret, std::uint64_t now) {
-  const std::uint64_t writers = std::max(RecentWriters(secret), kReplicasAtFullRate);
+void WritePace::Count(const doc::Value& secret, std::int64_t server_seconds, std::uint64_t now) {
+  const std::uint64_t writers =
+      std::max(RecentWriters(secret, server_seconds), kReplicasAtFullRate);
   paced_until_ = std::max(paced_until_, now) +
                  MillisecondsFor(StoredBytes(secret)) * writers / kReplicasAtFullRate;
 }

@@ -6,7 +6,8 @@
 //
 // A writer may store 16 MiB at once, and then 128 KiB a second. If more than three replicas write
 // to the Secret, they share the allowance of three. The replicas count each other by *stamps*:
-// annotations in which each replica notes the time of its last write, in Unix seconds.
+// annotations in which each replica notes the time of its last write, in Unix seconds of the API
+// server's clock.
 
 #include <cstdint>
 #include <string>
@@ -23,8 +24,9 @@ std::string DrawStampName();
 class WritePace {
  public:
   bool AllowsWrite(std::uint64_t now) const;
-  // Counts a successful write against the allowance. `secret` is the API server's response.
-  void Count(const doc::Value& secret, std::uint64_t now);
+  // Counts a successful write against the allowance. `secret` is the API server's response, and
+  // `server_seconds` is its time.
+  void Count(const doc::Value& secret, std::int64_t server_seconds, std::uint64_t now);
 
  private:
   // The time at which the writes so far would end if they had been made at 128 KiB a second.

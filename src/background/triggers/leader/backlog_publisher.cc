@@ -98,7 +98,7 @@ void BacklogPublisher::WriteStatus(const std::string& id,
         PC_ASSIGN(const Value stored, env.client.Get(ref.Path(), arena));
         if (MetadataField(stored, "uid") != status.policy_uid) return {};
         const std::optional<Value> wanted =
-            StatusWithFailure(stored, status.wanted, NowSeconds(), arena);
+            StatusWithFailure(stored, status.wanted, env.client.NowSeconds(), arena);
         if (!wanted) return {};
         PC_TRY(writer.Update(ref, stored, doc::WithEntry(arena, stored, "status", *wanted),
                              {.subresource = "status"}, arena));

@@ -1,6 +1,7 @@
 #include "background/triggers/leader/trigger_controller.h"
 
 #include <algorithm>
+#include <chrono>
 #include <limits>
 
 #include "background/triggers/journal/stored_state.h"
@@ -60,9 +61,11 @@ void TriggerController::Load() {
 
 void TriggerController::Begin(StoredState state) {
   saved_ = checkpoint_ = state.checkpoint;
-  NoteUpgrade(*env_.view, checkpoint_);
+  NoteUpgrade(*env_.view, env_.client.NowSeconds(), checkpoint_);
   if (checkpoint_.start == 0) {
-    checkpoint_.start = env_.started;
+    const auto uptime = std::chrono::floor<std::chrono::microseconds>(
+        std::chrono::steady_clock::now() - env_.started);
+    checkpoint_.start = kube::ServerClock::UnixSeconds(env_.client.Now() - uptime);
     WarnOfNewJournal(env_);
   }
   records_ = std::make_shared<GenerateRecords>(
@@ -156,7 +159,7 @@ void TriggerController::NoteRecording(ActiveRule& state) {
   if (!was_recorded && record.is_recorded && rule.could_follow_watch && state.digest == 0)
     WarnOfUnknownTriggers(env_, "a rule now reads the requester", {rule.policy->Describe()});
   if (!was_recorded || !rule.follows_watch()) return;
-  state.since = record.since = std::max(record.since, Moment{NowSeconds(), 0});
+  state.since = record.since = std::max(record.since, Moment{env_.client.NowSeconds(), 0});
   save_.StartWithin(0);
   if (state.digest == 0)
     WarnOfUnknownTriggers(env_, "a rule no longer reads the requester", {rule.policy->Describe()});
@@ -198,7 +201,8 @@ void TriggerController::BeginPasses() {
       continue;
     }
     // When an exception ends, a synchronized rule generates the missing objects.
-    const std::uint64_t exceptions = env_.view->catalog->ExceptionsDigest(rule, NowSeconds());
+    const std::uint64_t exceptions =
+        env_.view->catalog->ExceptionsDigest(rule, env_.client.NowSeconds());
     bool has_changed = std::exchange(state->exceptions_digest, exceptions) != exceptions &&
                        rule.synchronizes && state->has_begun;
     if (has_changed) {
@@ -403,7 +407,7 @@ void TriggerController::AdvanceComparison(bool have_passes_ended) {
   std::optional<std::int64_t>& until = checkpoint_.compares_until;
   // Kyverno may write objects for as long as the controllers are paused or disabled.
   if (until == 0 || env_.paused || !env_.enabled.generate) return;
-  if (!until) records_->CompareUntil(until.emplace(NowSeconds()));
+  if (!until) records_->CompareUntil(until.emplace(env_.client.NowSeconds()));
   const bool has_seen_all = !has_searched_ || synchronizer_->generated().has_listed_all();
   if (!have_passes_ended || !has_seen_all || removed_.busy() != 0 ||
       synchronizer_->sweeper().unjudged() != 0)

@@ -73,7 +73,8 @@ class TaskRunner {
     const base::ErrorCode code = out.error->code;
     const bool may_lack_target = !task.rule->generates && code == base::ErrorCode::kInvalid;
     if (!task.has_quick_retry || (may_lack_target && presence == Presence::kGone))
-      out.why_discarded = WhyRetriesEnd(presence, code, NowSeconds() - task.queued_at);
+      out.why_discarded =
+          WhyRetriesEnd(presence, code, writer_.client.NowSeconds() - task.queued_at);
     return out;
   }
 

@@ -67,8 +67,7 @@ void TriggerQueue::Add(const std::string& uid, const ObjectRef& trigger, WorkIte
   work.trigger = trigger;
   const bool has_targets = item.rule->rule != nullptr && !item.rule->rule->generates;
   if ((has_targets || !item.request.empty()) && item.order == 0) {
-    const auto now = std::chrono::duration_cast<std::chrono::microseconds>(
-        std::chrono::system_clock::now().time_since_epoch());
+    const std::chrono::microseconds now = env_.client.Now().time_since_epoch();
     item.order = std::max<std::int64_t>(last_order_ + 1, now.count());
   }
   last_order_ = std::max(last_order_, item.order);

@@ -56,10 +56,10 @@ void TriggerWatches::OnEvent(Watched& watched, const Informer::Key& key, const T
   if (after == nullptr) return;
   watched.by_uid.emplace(after->uid, key);
   // The time is capped at the present, because clients can write any time into managedFields.
-  watched.latest = {
-      std::max(watched.latest.seconds,
-               std::min(std::max(after->written.by_anyone, after->created.seconds), NowSeconds())),
-      std::max(watched.latest.version, after->created.version)};
+  watched.latest = {std::max(watched.latest.seconds,
+                             std::min(std::max(after->written.by_anyone, after->created.seconds),
+                                      env_.client.NowSeconds())),
+                    std::max(watched.latest.version, after->created.version)};
   if (watched.informer->is_synced() && (!is_same || before->content != after->content))
     ReportChange({is_same ? Change::Type::kUpdated : Change::Type::kCreated, ref, *after});
 }

@@ -90,7 +90,7 @@ base::Result<Moment> WrittenAt(ClusterClient& client, const std::string& id,
     PC_ASSIGN(const ObjectRef ref, PolicyOf(client, id, record));
     PC_ASSIGN(policy, client.Get(ref.Path(), arena));
   }
-  if (policy.is_null()) return Moment{NowSeconds(), 0};
+  if (policy.is_null()) return Moment{client.NowSeconds(), 0};
   Moment out = CreationOf(policy);
   if (IntegerAt(policy, {"metadata", "generation"}) > 1)
     out.seconds = LastWriteOf(policy).by_anyone;

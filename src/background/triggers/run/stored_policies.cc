@@ -73,7 +73,7 @@ base::Result<bool> StoredPolicies::AwaitsException(const TriggerRule& rule) {
   const auto is_settled = [this](const Value& exception) {
     const std::int64_t written =
         std::max(CreationOf(exception).seconds, LastWriteOf(exception).by_anyone);
-    return catalog_.HasException(exception) || NowSeconds() - written > kLongestLoadSeconds;
+    return catalog_.HasException(exception) || client_.NowSeconds() - written > kLongestLoadSeconds;
   };
   if (!exceptions_) {
     std::vector<Value> all;
