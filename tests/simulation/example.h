@@ -69,6 +69,7 @@ void Run() {
 
 void RunBusyExamples();
 void RunChangeExamples();
+void RunClockExamples();
 void RunDeletionExamples();
 void RunEditExamples();
 void RunEventExamples();

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <ctime>
 #include <string>
 #include <utility>
 #include <vector>
@@ -140,7 +141,7 @@ void ManyReplicasShareTheAllowanceOfThree() {
   LargeJournal cluster(/*last_shard=*/5, kFilled);
   cluster.AddNamespaces(700);
   const auto time_for_burst = [&](std::int64_t age_of_stamps) {
-    cluster.AddStamps(std::to_string(background::NowSeconds() - age_of_stamps));
+    cluster.AddStamps(std::to_string(std::time(nullptr) - age_of_stamps));
     const std::uint64_t begin = cluster.now();
     cluster.AddNamespaces(40);
     return cluster.now() - begin;
@@ -150,7 +151,7 @@ void ManyReplicasShareTheAllowanceOfThree() {
   Expect(time_for_burst(/*age_of_stamps=*/0) > 2 * alone);
   // The replicas' own stamps are recent, and only the Secrets with new requests have any.
   Expect(std::ranges::any_of(cluster.StampsOf(4), [](const std::string& time) {
-    return background::NowSeconds() - std::stoll(time) < 10;
+    return std::time(nullptr) - std::stoll(time) < 10;
   }));
   Expect(cluster.StampsOf(1).empty());
 }
