@@ -60,7 +60,7 @@ note:
   held: These objects are out of date, or their requester is unknown. Portcullis will not change them until you decide
   edits-undone: Portcullis will undo edits of a rule's generated objects, although Kyverno keeps some such edits
   deletion-due: Objects that a cleanup policy or a TTL label will delete
-  exception-ignored: Both engines ignore these exceptions because of their namespace. `migrate check` reports those outside `--exception-namespace`
+  exception-ignored: Neither engine applies these exceptions, because of their namespace. In Portcullis, they still stop a DeletingPolicy that they name. `migrate check` reports those outside `--exception-namespace`
   controller-off: Kyverno does not run a policy's controller, so Portcullis will not either
   images: Unlike Kyverno, Portcullis verifies image volumes. On most updates, it also verifies unchanged images
   workloads: Unlike Kyverno, Portcullis does not apply the listed Pod policies to some requests for Pod controllers, such as scaling down a Deployment
