@@ -349,7 +349,11 @@ FOLLOWED = {
                 spec={"schedule": "0 3 * * *", "match": {"any": [{"resources": {"kinds": ["Pod"]} | more}]}},
             )
         ]
-        for more in ({"namespaces": []}, {})
+        for more in ({"namespaces": []}, {"namespaces": ["*"]})
+    ],
+    "widening-cleanup-updates": [
+        [obj(CEL, "DeletingPolicy", "p", spec={"schedule": "0 3 * * *", "matchConstraints": {"resourceRules": [rule]}})]
+        for rule in (POD_RULES["resourceRules"][0] | more for more in ({"resourceNames": ["a"]}, {}))
     ],
     "exception-operations": [
         [PINNED, classic_exception(match={"any": [{"resources": IN_SHOP | more}]})]

@@ -224,7 +224,7 @@ def wrong_kinds():
     def warnings(o):
         status, _, errors = site.kubectl("apply", "--dry-run=server", "-f", "-", text=json.dumps(o))
         assert status == 0, errors
-        return [line for line in errors.splitlines() if " the kind " in line]
+        return [line for line in errors.splitlines() if " the kind " in line or "stops the DeletingPolicy" in line]
 
     def warns(o, *texts):
         def is_warned():
@@ -245,7 +245,7 @@ def wrong_kinds():
     warns(exception("e", "ops", "tidy"), "write `kind: NamespacedDeletingPolicy`", "stops it")
     warns(exception("e", "ops", "default-deny"), "kind GeneratingPolicy, not ValidatingPolicy", "does not apply")
     warns(exception("e", "ops", "old"), "kind ClusterPolicy, not ValidatingPolicy", "does not apply")
-    warns(exception("e", "a", "tidy"), "kind NamespacedDeletingPolicy", "does not apply")
+    warns(exception("e", "a", "tidy"), "stops the DeletingPolicy", "for its own Namespace")
     warns(thing("DeletingPolicy", "later", version=CEL, spec=deletes), "PolicyException ops/early", "stops it")
     for what, fine in (
         ("the right kind", exception("e", "ops", "sweep", policyRefs=[{"name": "sweep", "kind": "DeletingPolicy"}])),
