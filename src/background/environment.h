@@ -104,6 +104,7 @@ struct Environment : RuntimeOptions {
   bool leads() const { return std::chrono::steady_clock::now() < leads_until.load(); }
   // --deletion-grace-period, in milliseconds.
   std::uint64_t grace() const { return static_cast<std::uint64_t>(tuning.deletion_grace.count()); }
+  std::int64_t grace_seconds() const { return static_cast<std::int64_t>(grace() / 1000); }
   // Logs and counts a failure.
   void Fail(Controller controller, const std::string& subject, const base::Error& error);
 

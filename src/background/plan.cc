@@ -106,10 +106,9 @@ class Planner {
       if (one.holder.rule.empty()) return;
       suspects_[one.holder].push_back(one);
       if (IsClone(object)) sources_.emplace(one.holder.rule, GenerateLabel(object, "source-uid"));
-      if (IsPossession(one.ref, object) && MayBeLeftByHolder(*view_.catalog, one.ref, object))
-        records_->AddPossession(
-            TriggerKeyOf(*view_.catalog, one.ref, object),
-            {one.uid, one.holder.trigger_uid, one.ref, CreationOf(object).seconds});
+      if (IsPossession(one.ref, object) && MayBeOriginal(object))
+        records_->AddPossession(TriggerKeyOf(*view_.catalog, one.ref, object),
+                                {one.uid, one.holder.trigger_uid, one.ref});
     });
   }
 

@@ -38,7 +38,7 @@ add_executable(promise_examples promise_examples.cc)
 pc_join(promise_examples promise_cluster.cc promise_policy.cc busy_examples.cc change_examples.cc clock_examples.cc
         deletion_examples.cc edit_examples.cc event_examples.cc failure_examples.cc following_examples.cc hold_examples.cc
         journal_examples.cc large_request_examples.cc mutation_examples.cc order_examples.cc ownership_examples.cc
-        recording_examples.cc requester_examples.cc share_examples.cc value_examples.cc)
+        recording_examples.cc requester_examples.cc return_examples.cc share_examples.cc value_examples.cc)
 target_link_libraries(promise_examples PRIVATE simulation pc_warnings pc_test_warnings)
 add_test(NAME promise_examples COMMAND promise_examples WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 

@@ -69,7 +69,7 @@ void ObjectsSurviveAChangeOfTheirPolicy(PromiseCluster& c, Change change, bool r
   Expect(c.ValueOf(kConfigMap.Key()) == "edited");
   c.Rest();
   c.RemoveTrigger("a");
-  Expect(c.GoesAtOnce(kClaim.Key()) && c.GoesAtOnce(kBinding.Key()));
+  Expect(c.GoesAtOnce(kBinding.Key()) && c.GoesLater(kClaim.Key()));
   Expect(c.ValueOf(lead.Key()) == "bob");
   c.RemoveTrigger("b");
   Expect(c.GoesAtOnce(lead.Key()) && c.GoesAtOnce(kPullSecret.Key()));

@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdint>
 #include <cstdio>
+#include <ctime>
 #include <functional>
 #include <initializer_list>
 #include <source_location>
@@ -32,7 +33,8 @@ struct Fates {
   Fate other;
 };
 
-constexpr Fates kAllAtOnce{kAtOnce, kAtOnce, kAtOnce, kAtOnce, kAtOnce, kAtOnce, kAtOnce, kAtOnce};
+constexpr Fates kAfterDeletionOfTrigger{kAfterGrace, kAfterGrace, kAfterGrace, kAfterGrace,
+                                        kAtOnce,     kAtOnce,     kAtOnce,     kAtOnce};
 constexpr Fates kAllStay{kNever, kNever, kNever, kNever, kNever, kNever, kNever, kNever};
 constexpr Fates kAfterChangeOfTrigger{.storage = kNever,
                                       .password = kNever,
@@ -151,7 +153,7 @@ constexpr Condition kLookupAgrees{"<lookup>", "yes"};
 void EverythingGoesWithItsTrigger(PromiseCluster& c) {
   EverySort all(c, {});
   c.RemoveTrigger("a");
-  all.ExpectFates(kAllAtOnce);
+  all.ExpectFates(kAfterDeletionOfTrigger);
 }
 
 void EverythingGoesWithATriggerThatIsDeletedInAnOutage(PromiseCluster& c, bool is_long) {
@@ -160,13 +162,13 @@ void EverythingGoesWithATriggerThatIsDeletedInAnOutage(PromiseCluster& c, bool i
     c.RemoveTrigger("a");
     if (is_long) c.ExpireHistory();
   });
-  all.ExpectFates(kAllAtOnce);
+  all.ExpectFates(kAfterDeletionOfTrigger);
 }
 
 void EverythingGoesWithATriggerOfACertainUser(PromiseCluster& c) {
   EverySort all(c, {.when = Condition{"<user>", "ann"}});
   c.Remove(Trigger{}.Key(), "bob");
-  all.ExpectFates(kAllAtOnce);
+  all.ExpectFates(kAfterDeletionOfTrigger);
 }
 
 void ATerminatingTriggerKeepsItsObjects(PromiseCluster& c) {
@@ -177,13 +179,13 @@ void ATerminatingTriggerKeepsItsObjects(PromiseCluster& c) {
   Expect(c.Has(kClaim.Key()) && c.Has(kBinding.Key()));
   all.StartClock();
   c.Edit(Trigger{}.Key(), R"({"metadata":{"finalizers":null}})");
-  all.ExpectFates(kAllAtOnce);
+  all.ExpectFates(kAfterDeletionOfTrigger);
 }
 
 void AClassicRuleForCreationsLeavesStorageAndCustomResources(PromiseCluster& c) {
   EverySort all(c, {.operations = kCreateOnly});
   c.RemoveTrigger("a");
-  all.ExpectFates(With(kAllAtOnce, c.kind().is_cel ? kAtOnce : kNever,
+  all.ExpectFates(With(kAfterDeletionOfTrigger, c.kind().is_cel ? kAfterGrace : kNever,
                        {&Fates::storage, &Fates::custom, &Fates::cloned_custom}));
 }
 
@@ -217,7 +219,7 @@ void AnAnnotationOfTheNamespaceCountsAsAChangeOfTheTrigger(PromiseCluster& c) {
 // The leader looks at the clock at intervals, so the example measures from the first deletion.
 void TheTimeCountsAsAChangeOfTheTrigger(PromiseCluster& c) {
   const std::string spec =
-      Fill(R"("until":"%1")", {go::FormatRfc3339({background::NowSeconds() + 60, 0, 0})});
+      Fill(R"("until":"%1")", {go::FormatRfc3339({std::time(nullptr) + 60, 0, 0})});
   const std::uint64_t deadline = c.now() + kMinute - 1000;
   EverySort all(c, {.when = Condition{"<expired>", "false"}}, {.spec = spec});
   Expect(c.RunUntil([&c] { return !c.Has(kBinding.Key()); }, 2 * kMinute) && c.now() >= deadline);
@@ -358,13 +360,13 @@ void AfterAnEditOfTheRuleOnlyAccessGoesAtOnceWithItsTrigger(PromiseCluster& c) {
       With(kAfterChangeOfRule, kAfterGrace, {&Fates::storage, &Fates::password}), kAtOnce));
 }
 
-void AnAppliedManifestKeepsEverythingButAccess(PromiseCluster& c) {
+void AnAppliedManifestKeepsAllButRbacObjects(PromiseCluster& c) {
   EverySort all(c, {});
   all.InPause([&] {
     for (const Manifest& object : all.policy.objects) c.ApplyManifestOver(object.Key());
     c.RemoveTrigger("a");
   });
-  all.ExpectFates(WithAccess(kAllStay, kAtOnce));
+  all.ExpectFates(With(kAllStay, kAtOnce, {&Fates::binding}));
 }
 
 // The API server deletes the custom resources while their CRD is terminating.
@@ -472,7 +474,7 @@ void KeptDataGetsItsNeighboursBackAndGoesWithItsTrigger(PromiseCluster& c, bool 
   Expect(c.Has(kBinding.Key()) && c.Has(kConfigMap.Key()));
   c.Label("a", "on", "");
   c.RemoveTrigger("a");
-  Expect(c.GoesAtOnce(kClaim.Key()) && c.GoesAtOnce(kPassword.Key()));
+  Expect(c.GoesLater(kClaim.Key()) && c.GoesAtOnce(kPassword.Key()));
 }
 
 void APauseOrANewLeaderRestartsTheGracePeriod(PromiseCluster& c, bool is_pause) {
@@ -577,7 +579,7 @@ void RunDeletionExamples() {
   Try<DeletingThePolicyCrdInTheGracePeriodLeavesEverything>(ClusterWide());
   Try<AChangedLookupOverridesAnEditOfTheRule>(ClusterWide());
   Try<AfterAnEditOfTheRuleOnlyAccessGoesAtOnceWithItsTrigger>(ClusterWide());
-  Try<AnAppliedManifestKeepsEverythingButAccess>(ClusterWide());
+  Try<AnAppliedManifestKeepsAllButRbacObjects>(ClusterWide());
   Try<ATriggerThatGoesWithItsCrdTakesOnlyAccess>(ClusterWide());
   Try<ADeletedSourceWithdrawsItsClonesButNoClaim>(ClusterWide());
   Try<ABindingWithANewNameLeavesNoOldOne>(Generating());

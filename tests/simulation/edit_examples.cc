@@ -1,5 +1,5 @@
 // An object that an edit of its policy has withdrawn gets the whole grace period, even if the edit
-// could pass for a change of the trigger.
+// could pass for a change of the trigger. A revert of the edit brings the object back.
 
 #include <cstdint>
 #include <source_location>
@@ -76,6 +76,21 @@ void AnEditCountsAlthoughTheSourceChangesToo(PromiseCluster& c) {
   ExpectGracePeriod(c, kPullSecret.Key(), edited);
 }
 
+// The new leader knows only from the journal that the rule has served the trigger.
+void ARevertRestoresWhatTheEditHasRemoved(PromiseCluster& c, bool changes_kind) {
+  c.Apply({});
+  c.AddTrigger("a");
+  const std::uint64_t edited = c.now();
+  c.Apply(changes_kind ? Policy{.triggers = {"Team"}} : Policy{.label = "typo"});
+  Expect(c.RunUntil([&c] { return !c.ListedAs(BacklogState::kDeleting).empty(); }, kStep));
+  ExpectGracePeriod(c, kConfigMap.Key(), edited);
+  c.RunFor(5 * kMinute);
+  c.Restart();
+  c.RunFor(5 * kMinute);
+  c.Apply({});
+  Expect(c.Has(kConfigMap.Key()));
+}
+
 }  // namespace
 
 void RunEditExamples() {
@@ -83,6 +98,7 @@ void RunEditExamples() {
   for (const bool flag : {false, true}) {
     Try<AnEarlierRuleThatTakesPrecedenceCountsAsAnEdit>(Classic(), flag);
     Try<ARevertCountsAsAnEdit>(Generating(), flag);
+    Try<ARevertRestoresWhatTheEditHasRemoved>(Generating(), flag);
     Try<AnEditCountsForAnObjectThatNoWatchHasShown>(Generating(), flag);
   }
   Try<AnEditCountsAlthoughTheSourceChangesToo>(ClusterWide().Seeds(10));

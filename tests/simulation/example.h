@@ -83,6 +83,7 @@ void RunOrderExamples();
 void RunOwnershipExamples();
 void RunRecordingExamples();
 void RunRequesterExamples();
+void RunReturnExamples();
 void RunShareExamples();
 void RunValueExamples();
 

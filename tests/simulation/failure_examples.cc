@@ -12,7 +12,7 @@ namespace portcullis::simulation {
 namespace {
 
 void AFailedEvaluationDeletesNothing(PromiseCluster& c) {
-  const Policy policy{{kConfigMap.With("<v>"), kBinding.With("<v>")}};
+  const Policy policy{{kConfigMap.With("<v>"), kPassword.With("<random><v>")}};
   c.Apply(policy);
   c.AddTrigger("a");
   c.Label("a", "v", "");
@@ -21,7 +21,30 @@ void AFailedEvaluationDeletesNothing(PromiseCluster& c) {
   c.Rest();
   Expect(c.Failed() == Names{"a"} && c.CountWrites() == 2);
   c.RemoveTrigger("a");
-  Expect(c.GoesAtOnce(kConfigMap.Key()) && c.GoesAtOnce(kBinding.Key()));
+  Expect(c.GoesAtOnce(kConfigMap.Key()) && c.GoesLater(kPassword.Key()));
+}
+
+void AnEditThatMakesTheRuleFailRevokesLater(PromiseCluster& c, bool changes_leader) {
+  c.Apply({{kBinding.With("<v>")}});
+  c.AddTrigger("a");
+  c.Label("a", "v", "");
+  Expect(c.Has(kBinding.Key()));
+  if (changes_leader) c.Restart();
+  c.Rest();
+  Expect(c.Has(kBinding.Key()) == changes_leader && c.Failed() == Names{"a"});
+  c.Label("a", "v", "second");
+  Expect(c.BoundUsers() == Names{"second"});
+}
+
+// The trigger is edited too, but the rule has failed since its own edit.
+void ABrokenRuleRevokesNothing(PromiseCluster& c) {
+  c.Apply({{kBinding.With("<v>")}});
+  c.AddTrigger("a");
+  c.Apply({{kBinding.With("<typo>")}});
+  c.Rest();
+  c.Label("a", "v", "second");
+  c.Rest();
+  Expect(c.BoundUsers() == Names{"first"} && c.Failed() == Names{"a"});
 }
 
 void AFailedLookupDeletesNothing(PromiseCluster& c) {
@@ -91,7 +114,7 @@ void AFailingTriggerKeepsNoObjectOfAnotherName(PromiseCluster& c) {
   c.AddTrigger("a");
   c.Add(Trigger{.name = "failing", .labels = R"("v":null)"});
   c.RemoveTrigger("a");
-  Expect(c.GoesAtOnce(kClaim.Key()));
+  Expect(c.GoesLater(kClaim.Key()));
 }
 
 void SharedDataStaysForAFailingTrigger(PromiseCluster& c, bool is_older_failing) {
@@ -170,18 +193,22 @@ void RemovingAnOptInLabelEndsOnlyAccess(PromiseCluster& c) {
 }
 
 // The first precondition holds for an empty label, and the second reads no label or annotation.
-void AnyOtherAbsentFieldDeletesNothing(PromiseCluster& c) {
+void AnyOtherAbsentFieldEndsOnlyABindingAndLater(PromiseCluster& c) {
   c.Apply({.objects = {kBinding}, .when = Condition{"<v>", "off", /*is_equal=*/false}});
   c.Apply({.objects = {kPullSecret}, .name = "tier", .when = Condition{"<spec.tier>", "gold"}});
   c.Add(Trigger{.spec = R"("tier":"gold")"});
   c.Edit(Trigger{}.Key(), R"({"metadata":{"labels":{"v":null}},"spec":{"tier":null}})");
+  Expect(c.CountWrites() == 2);
   c.Rest();
-  Expect(c.CountWrites() == 2 && c.Failed() == Names{"a"});
+  Expect(!c.Has(kBinding.Key()) && c.Has(kPullSecret.Key()) && c.Failed() == Names{"a"});
 }
 
 }  // namespace
 
 void RunFailureExamples() {
+  for (const bool flag : {false, true})
+    Try<AnEditThatMakesTheRuleFailRevokesLater>(Generating(), flag);
+  Try<ABrokenRuleRevokesNothing>(Generating());
   Try<AFailedEvaluationDeletesNothing>(Generating());
   Try<AFailedLookupDeletesNothing>(Generating());
   Try<NothingIsDeletedWhileEveryCallFails>(ClusterWide());
@@ -195,7 +222,7 @@ void RunFailureExamples() {
     Try<AnAbsentFieldInAPreconditionIsNeitherRetriedNorStored>(ClusterWide(), flag);
   }
   Try<RemovingAnOptInLabelEndsOnlyAccess>(ClusterWide());
-  Try<AnyOtherAbsentFieldDeletesNothing>(ClusterWide());
+  Try<AnyOtherAbsentFieldEndsOnlyABindingAndLater>(ClusterWide());
   Try<NoAccessIsDeletedByAnOutdatedPolicy>(Generating());
 }
 

@@ -23,7 +23,7 @@ void ATakeoverWritesNothingAndHoldsNothingThatAgrees(PromiseCluster& c) {
   c.Rest();
   Expect(writes >= 5 && c.CountWrites() == writes && c.Held().empty());
   c.RemoveTrigger("a");
-  Expect(c.GoesAtOnce(kConfigMap.Key()) && c.GoesAtOnce(kClaim.Key()));
+  Expect(c.GoesAtOnce(kConfigMap.Key()) && c.GoesLater(kClaim.Key()));
 }
 
 void WhatDiffersIsHeldUntilYouDecideOrTheTwoAgree(PromiseCluster& c) {

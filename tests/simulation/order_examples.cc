@@ -97,7 +97,9 @@ void AHangingWebhookDelaysNoOtherRulesDeletion(PromiseCluster& c) {
   Expect(c.CountWrites() == 2);
   c.Delete(Trigger{}.Key());
   c.RunFor(kLoneRevocation);
-  Expect(!c.Has(kBinding.Key()) && !c.Has(kClaim.Key()));
+  Expect(!c.Has(kBinding.Key()));
+  c.RunFor(kGracePeriod);
+  Expect(!c.Has(kClaim.Key()));
 }
 
 void ABrokenWatchDelaysTheEndOfAccessByAtMostAMinute(PromiseCluster& c) {

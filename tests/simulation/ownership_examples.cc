@@ -252,6 +252,12 @@ void ANewTriggerOfAnOldNameInheritsNoData(PromiseCluster& c) {
   c.RunFor((c.seed() - 1) * 30);
   c.Add(kNewTeam);
   c.Rest();
+  Expect(c.Identities(data) == before);
+  for (const Manifest& old : data) {
+    Expect(TriggerUidOf(c.Find(old.Key())) != c.Uid(kNewTeam.Key()));
+    c.Remove(old.Key());
+  }
+  c.Rest();
   for (const std::string& one : c.Identities(data)) Expect(!before.contains(one));
   Expect(c.ValueOf(kPassword.Key()) != password);
 }
@@ -265,10 +271,9 @@ void ANewTriggerInheritsNoDataThatIsYoungerThanItself(PromiseCluster& c) {
   c.Delete(kOldTeam.Key());
   Expect(c.Create(kNewTeam.Json()).ok());
   Expect(c.RunUntil([&c] { return c.Has(kClaim.Key()); }));
-  const std::string first = c.Uid(kClaim.Key());
   c.HoldAnswers({});
   c.Rest();
-  Expect(c.Has(kClaim.Key()) && c.Uid(kClaim.Key()) != first);
+  Expect(TriggerUidOf(c.Find(kClaim.Key())) != c.Uid(kNewTeam.Key()) && c.IsListed(kClaim.Key()));
 }
 
 // The slow admission makes the claim look restored, and no leader learns that it has created it.

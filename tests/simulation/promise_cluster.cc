@@ -175,6 +175,10 @@ bool PromiseCluster::GoesAtOnce(const std::string& key) {
   return RunUntil([&] { return !Has(key); }, kStep);
 }
 
+bool PromiseCluster::GoesLater(const std::string& key) {
+  return RunUntil([&] { return !Has(key); }, kGracePeriod + kStep);
+}
+
 std::string PromiseCluster::ValueOf(const std::string& key, std::string_view field) {
   return ValueIn(Find(key), field);
 }

@@ -94,6 +94,8 @@ class PromiseCluster : public Cluster {
   bool Has(const std::string& key);
   // Returns whether the object is gone after one more step, which is still within a grace period.
   bool GoesAtOnce(const std::string& key);
+  // Returns whether the object is gone after a grace period and one more step.
+  bool GoesLater(const std::string& key);
   std::string Uid(const std::string& key) { return UidOf(Find(key)); }
   // Returns what Manifest::value stands for, or another key beside it. It is "" if there is none.
   std::string ValueOf(const std::string& key, std::string_view field = "v");

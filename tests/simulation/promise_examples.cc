@@ -20,7 +20,7 @@ int main(int argc, char** argv) {
         RunEditExamples, RunFailureExamples, RunOwnershipExamples, RunValueExamples,
         RunRequesterExamples, RunHoldExamples, RunEventExamples, RunMutationExamples,
         RunOrderExamples, RunRecordingExamples, RunJournalExamples, RunLargeRequestExamples,
-        RunBusyExamples, RunClockExamples})
+        RunBusyExamples, RunClockExamples, RunReturnExamples})
     run();
   std::printf("%d passed, %d failed\n", Results().passed, Results().failed);
   return Results().failed == 0 && Results().passed != 0 ? 0 : 1;

@@ -195,7 +195,7 @@ void ARejectedRequestDelaysNoDeletion(PromiseCluster& c) {
   c.Create(Trigger{"rejected"}.Json(), kRejectedUser);
   c.RunFor(kGracePeriod);
   c.RemoveTrigger("a");
-  Expect(c.WritesOf(kClaim.Key("shared")) != 0 && c.GoesAtOnce(kClaim.Key("shared")));
+  Expect(c.WritesOf(kClaim.Key("shared")) != 0 && c.GoesLater(kClaim.Key("shared")));
 }
 
 // In the remaining examples, the rule matches only UPDATE, so it follows its last request.

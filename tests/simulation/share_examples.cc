@@ -32,9 +32,9 @@ class SharedData {
   }
 
   bool IsKept() { return c_.Identities(objects_) == first_; }
-  bool GoesAtOnce() {
+  bool GoesLater() {
     return std::ranges::all_of(objects_,
-                               [this](const Manifest& one) { return c_.GoesAtOnce(one.Key()); });
+                               [this](const Manifest& one) { return c_.GoesLater(one.Key()); });
   }
 
  private:
@@ -55,7 +55,7 @@ void ASharedObjectStaysUntilItsLastTrigger(PromiseCluster& c) {
   c.Rest();
   Expect(data.IsKept());
   c.RemoveTrigger("d");
-  Expect(data.GoesAtOnce());
+  Expect(data.GoesLater());
 }
 
 void ASharedObjectFollowsOneTriggerUntilThatOneLeaves(PromiseCluster& c) {
@@ -76,7 +76,7 @@ void AReplacementKeepsTheData(PromiseCluster& c) {
   c.RemoveTrigger("a");
   Expect(data.IsKept());
   c.RemoveTrigger("b");
-  Expect(data.GoesAtOnce());
+  Expect(data.GoesLater());
 }
 
 void DataStaysForATriggerWhoseWatchIsLate(PromiseCluster& c, bool has_two_policies) {
@@ -87,7 +87,7 @@ void DataStaysForATriggerWhoseWatchIsLate(PromiseCluster& c, bool has_two_polici
   c.Rest();
   Expect(data.IsKept());
   c.Remove(kStatefulSet.Key());
-  Expect(data.GoesAtOnce());
+  Expect(data.GoesLater());
 }
 
 void DataWaitsUntilAllKindsOfTriggerAreListed(PromiseCluster& c, bool has_two_policies) {
@@ -143,7 +143,7 @@ void DataWaitsWhileTheWatchOfItsTriggersFails(PromiseCluster& c) {
   c.Rest();
   Expect(data.IsKept());
   c.RemoveTrigger("b");
-  Expect(data.GoesAtOnce());
+  Expect(data.GoesLater());
 }
 
 // The seed chooses the time between the two deletions.
@@ -187,7 +187,7 @@ void DataGoesWithItsLastTriggerDuringATakeover(PromiseCluster& c, bool is_watch_
   c.Delete(Trigger{"a"}.Key());
   c.RunFor((c.seed() - 1) * 20);
   c.RemoveTrigger("b");
-  Expect(data.GoesAtOnce());
+  Expect(data.GoesLater());
 }
 
 void DataPassesOnTwiceWhileItsWatchIsSilent(PromiseCluster& c) {
@@ -211,7 +211,7 @@ void DataWaitsForATriggerThatCannotTakeItOver(PromiseCluster& c) {
   c.Refuse({});
   c.RemoveTrigger("b");
   c.Rest();
-  Expect(data.GoesAtOnce());
+  Expect(data.GoesLater());
 }
 
 // A trigger comes while the deletion is refused, and fails to take the data over.

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <ctime>
 #include <string>
 #include <string_view>
 
@@ -161,7 +162,7 @@ void ATimeInAnObjectIsThatOfItsCreation(PromiseCluster& c) {
 
 void TheRealTimeDecidesWhatABindingGrants(PromiseCluster& c) {
   const std::string spec =
-      Fill(R"("until":"%1")", {go::FormatRfc3339({background::NowSeconds() + 30, 0, 0})});
+      Fill(R"("until":"%1")", {go::FormatRfc3339({std::time(nullptr) + 30, 0, 0})});
   c.Apply({{kBinding.With("expired-<expired>"), kConfigMap.With("expired-<expired>")}});
   c.Add(Trigger{.spec = spec});
   Expect(c.BoundUsers() == Names{"expired-false"});

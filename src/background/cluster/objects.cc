@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <ctime>
 #include <string>
 #include <vector>
 
@@ -67,8 +66,6 @@ std::int64_t SecondsOf(std::string_view timestamp) {
   return time ? time->seconds : 0;
 }
 
-std::int64_t NowSeconds() { return std::time(nullptr); }
-
 Moment CreationOf(const Value& object) {
   Moment out{SecondsOf(MetadataField(object, "creationTimestamp")), 0};
   const std::string_view version = MetadataField(object, "resourceVersion");
@@ -87,10 +84,8 @@ LastWrite LastWriteOf(const Value& object) {
     if (entry.StringAt("subresource") == "status") continue;
     const std::int64_t time = SecondsOf(entry.StringAt("time"));
     out.by_anyone = std::max(out.by_anyone, time);
-    const bool is_controller = IsControllersManager(entry.StringAt("manager"));
-    out.by_controllers = out.by_controllers || is_controller;
-    std::int64_t& latest = is_controller ? out.of_controllers : out.by_others;
-    latest = std::max(latest, time);
+    if (!IsControllersManager(entry.StringAt("manager")))
+      out.by_others = std::max(out.by_others, time);
   }
   if (out.by_anyone == 0) out.by_anyone = out.by_others = CreationOf(object).seconds;
   return out;

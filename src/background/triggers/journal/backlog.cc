@@ -25,7 +25,13 @@ void Backlog::Add(BacklogState state, const std::string& rule, const ObjectRef& 
   OfRule& of_rule = rules_[rule];
   if (of_rule.counts[index]++ == 0 && state == BacklogState::kFailed)
     of_rule.first_failure = described().object + ": " + described().detail;
-  if (totals_[index]++ < kMaxListed) items_.push_back(described());
+  if (totals_[index]++ >= kMaxListed) return;
+  items_.push_back(described());
+  // The list shares a Secret with the checkpoint. An entry gets its command once others are
+  // settled.
+  constexpr std::size_t kMostCommandBytes = 200'000;
+  if (command_bytes_ + remedy.command.size() > kMostCommandBytes) items_.back().remedy = {};
+  command_bytes_ += items_.back().remedy.command.size();
 }
 
 void Backlog::AddFailureOfRule(const std::string& rule, std::string_view problem) {

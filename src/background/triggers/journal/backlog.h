@@ -71,6 +71,7 @@ class Backlog {
   };
 
   std::vector<Item> items_;
+  std::size_t command_bytes_ = 0;
   BacklogCounts totals_ = {};
   std::map<std::string, OfRule> rules_;
 };

@@ -40,7 +40,7 @@ GeneratedObject SummaryOf(const Catalog& catalog, const ResourcePtr& resource,
   // A copy must not block a trigger.
   if (const ObjectRef ref = ObjectRef::Of(resource, object);
       !out.holder.rule.empty() && IsPossession(ref, object) &&
-      (MayBeLeftByHolder(catalog, ref, object) || records.NoteOf(out.uid).is_original()))
+      (MayBeOriginal(object) || records.NoteOf(out.uid).is_original()))
     out.possessor = TriggerKeyOf(catalog, ref, object);
   return out;
 }
@@ -106,8 +106,7 @@ void GeneratedObjects::OnEvent(const Watched& watched, const Informer::Key& key,
     uids_.insert(after->uid);
     ++clones_[after->source];
     if (!after->possessor.empty())
-      records_.AddPossession(after->possessor,
-                             {after->uid, after->holder.trigger_uid, ref, after->created});
+      records_.AddPossession(after->possessor, {after->uid, after->holder.trigger_uid, ref});
     if (!after->holder.rule.empty()) by_holder_[after->holder].emplace_back(&watched, key);
   }
   callbacks_.changed(ref, before, after);

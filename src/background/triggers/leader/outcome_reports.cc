@@ -17,6 +17,17 @@ void ReportOutcome(EventRecorder& events, ReportQueue& reports, const ReportedRu
   if (outcome.error && !IsTransient(*outcome.error))
     events.Record({component, "PolicyError", "None", policy, outcome.trigger,
                    name + " error: " + outcome.error->message});
+  // Whoever has created the trigger again looks at its Events, and not at those of the policy.
+  if (outcome.sync && !outcome.sync->hand_over_command.empty())
+    events.Record(
+        {component,
+         "PolicyError",
+         "None",
+         outcome.trigger,
+         {},
+         "An earlier object of this name has left data or custom resources, so this one "
+         "waits for a hand-over, and gets no access outside its namespace. Those objects "
+         "must go only to the same owner. `portcullis triggers list` prints the command."});
   for (const Subject& object : outcome.written) {
     events.Record({component, "PolicyApplied",
                    rule.generates ? "Resource Generated" : "Resource Mutated", policy, object,

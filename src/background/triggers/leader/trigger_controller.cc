@@ -453,7 +453,7 @@ void TriggerController::Publish() {
     const bool has_failed = item.failures.quick_retries_exhausted;
     if (item.rule->rule != nullptr && (has_failed || (!item.done && !item.is_poll)))
       backlog.Add(has_failed ? BacklogState::kFailed : BacklogState::kPending, item.rule->id,
-                  trigger, item.problem);
+                  trigger, item.problem, {item.command});
   });
   // Polls get at most a tenth of the time.
   if (poll_began_ && !is_polling) {

@@ -392,7 +392,10 @@ bool TriggerQueue::OnFailure(const TriggerJob& job, std::size_t number, WorkItem
   const bool is_crowded = ++errors_[rule.id] > kErrorsBeforeCrowding;
   const std::optional<std::uint64_t> delay =
       item.failures.Add(problem.code, is_crowded, uv_now(env_.loop()));
-  if (!is_transient || item.failures.outages >= kLoggedOutage) item.problem = problem.message;
+  if (!is_transient || item.failures.outages >= kLoggedOutage) {
+    item.problem = problem.message;
+    item.command = outcome.sync ? outcome.sync->hand_over_command : "";
+  }
   if (is_news || (is_transient && item.failures.outages == kLoggedOutage)) {
     env_.Fail(ControllerOf(rule), SubjectOf(rule.id, job.trigger, job.uid), problem);
     env_.policy_metrics.Count(*rule.policy, 0, 1);

@@ -12,6 +12,7 @@ void MergeItem(std::vector<WorkItem>& items, WorkItem item) {
   if (item.failures.since && !same->failures.since) {
     same->failures = item.failures;
     same->problem = std::move(item.problem);
+    same->command = std::move(item.command);
   }
   if (same->kept_key.empty()) same->kept_key = std::move(item.kept_key);
   if (item.done) {

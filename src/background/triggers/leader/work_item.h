@@ -53,6 +53,8 @@ struct WorkItem {
   std::shared_ptr<bool> awaits_journal = {};
   Failures failures = {};
   std::string problem = {};
+  // The shell command that settles `problem`, or empty.
+  std::string command = {};
   // The key under which the journal may have this item, or empty if the item was never kept.
   std::string kept_key = {};
   // Becomes true once this work would survive a change of leader. Until then, the saved position

@@ -35,11 +35,21 @@ std::string RowFor(UnwantedObject object) {
 
 constexpr const char* kNothingGoes = "never never never never never never never never never";
 
-TEST(DeletionTable, EverythingGoesWithItsTrigger) {
+TEST(DeletionTable, DataAndCustomResourcesWaitForTheirTriggerToReturn) {
   for (const bool has_lookup_changed : {false, true}) {
     EXPECT_EQ(RowFor({.is_trigger_gone = true, .has_lookup_changed = has_lookup_changed}),
-              "now now now now now now now now now");
+              "grace grace grace now now now now now grace");
   }
+}
+
+TEST(DeletionTable, EverythingGoesWithTheNamespaceOfItsTrigger) {
+  EXPECT_EQ(RowFor({.is_trigger_gone = true, .is_trigger_gone_with_namespace = true}),
+            "now now now now now now now now now");
+}
+
+TEST(DeletionTable, AnEditThatBreaksTheRuleEndsOnlyRbacObjects) {
+  EXPECT_EQ(RowFor({.has_edit_broken_rule = true}),
+            "never never never grace never never never never never");
 }
 
 TEST(DeletionTable, OnlyAccessGoesAtOnceIfTheRuleHasChangedToo) {
@@ -87,10 +97,14 @@ TEST(DeletionTable, CopiesSourcesAndOrphansStay) {
   }
 }
 
-TEST(DeletionTable, AManifestAKeptNamespaceOrADeletedCrdKeepsAllButAccess) {
+TEST(DeletionTable, AManifestKeepsAllButRbacObjects) {
+  EXPECT_EQ(RowFor({.is_trigger_gone = true, .has_manifest = true}),
+            "never never never now never never never never never");
+}
+
+TEST(DeletionTable, AKeptNamespaceOrADeletedCrdKeepsAllButAccess) {
   for (bool UnwantedObject::* exemption :
-       {&UnwantedObject::has_manifest, &UnwantedObject::is_in_kept_namespace,
-        &UnwantedObject::is_trigger_gone_with_crd}) {
+       {&UnwantedObject::is_in_kept_namespace, &UnwantedObject::is_trigger_gone_with_crd}) {
     UnwantedObject object{.is_trigger_gone = true};
     object.*exemption = true;
     EXPECT_EQ(RowFor(object), "never never never now now never never never never");
@@ -99,7 +113,7 @@ TEST(DeletionTable, AManifestAKeptNamespaceOrADeletedCrdKeepsAllButAccess) {
 
 TEST(DeletionTable, ARuleForCreationsKeepsStorageAndCustomResources) {
   EXPECT_EQ(RowFor({.is_trigger_gone = true, .is_of_create_rule = true}),
-            "never now never now now now now now never");
+            "never grace never now now now now now never");
 }
 
 TEST(DeletionTable, TheGroupAndKindGiveTheType) {

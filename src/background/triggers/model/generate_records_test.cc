@@ -35,9 +35,10 @@ class Records : public testing::Test {
     records_.SetHold("object", shop_, Hold());
   }
 
-  void Tidy(bool has_rule, bool has_trigger, bool has_object) {
+  void Tidy(bool has_rule, bool has_trigger, bool has_object,
+            const std::set<std::string>& edited = {}) {
     records_.Tidy(
-        has_rule ? std::set{shop_.rule} : std::set<std::string>(),
+        has_rule ? std::set{shop_.rule} : std::set<std::string>(), edited,
         [=](const Owner&) { return has_trigger; }, [=](const std::string&) { return has_object; });
   }
 
@@ -76,7 +77,7 @@ TEST_F(Records, AHoldStaysInItsEntryUntilItEnds) {
   records_.SetHold("object", other, Hold{.wanted = 7});
   EXPECT_EQ(records_.TakeChanges(), keys);
 
-  records_.Confirm("object", TriggerRule(), {});
+  records_.Confirm("object", TriggerRule(), {}, {});
   records_.ForgetObject("object");
   EXPECT_FALSE(records_.NoteOf("object").is_confirmed);
   EXPECT_EQ(records_.NoteOf("object").hold, Hold{.wanted = 7});
@@ -177,6 +178,16 @@ TEST_F(Records, OnlyHeldAccessAndTimesFollowTheirNextChange) {
       EXPECT_TRUE(StaysHeld({.hold = Hold()}, is_access, wanted));
     }
   }
+}
+
+TEST_F(Records, AnEditedRuleKeepsTheEntriesOfAMarkedTrigger) {
+  records_.SetRequest(shop_, "{\"a\":1}");
+  records_.MarkServed(shop_);
+  for (int call = 0; call < 2; ++call) Tidy(true, /*has_trigger=*/false, true, {shop_.rule});
+  EXPECT_TRUE(records_.IsServed(shop_));
+  EXPECT_EQ(records_.RequestOf(shop_), "{\"a\":1}");
+  for (int call = 0; call < 2; ++call) Tidy(true, /*has_trigger=*/false, true);
+  EXPECT_FALSE(records_.IsServed(shop_));
 }
 
 }  // namespace

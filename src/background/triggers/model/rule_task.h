@@ -60,7 +60,7 @@ struct LeftObject {
   Remedy remedy = {};
 };
 
-// Why it is not known what a rule wants for a trigger. A doubt deletes nothing.
+// Why it is not known what a rule wants for a trigger. A doubt deletes nothing but access.
 enum class Doubt : std::uint8_t {
   kNone,
   kFailure,
@@ -70,6 +70,9 @@ enum class Doubt : std::uint8_t {
   // A PolicyException covers the trigger, or it is exempt from admission.
   kExempt,
 };
+inline bool IsFailure(Doubt doubt) {
+  return doubt == Doubt::kFailure || doubt == Doubt::kAbsentField;
+}
 
 // Names an object that a rule has looked up. If the name is empty, the rule has listed a
 // collection.
@@ -155,6 +158,8 @@ struct SyncResult {
   bool needs_polling = false;
   // True if the trigger waits for objects that an earlier trigger of its name has left.
   bool awaits_predecessor = false;
+  // If only the user can end that wait, this is the shell command that hands those objects over.
+  std::string hand_over_command = {};
   std::vector<LeftObject> held = {};
 };
 

@@ -1,14 +1,27 @@
 #include "background/triggers/run/object_advice.h"
 
+#include <map>
+#include <set>
+#include <vector>
+
+#include "base/join.h"
 #include "base/shell_word.h"
 
 namespace portcullis::background {
 namespace {
 
-// Returns a command such as "kubectl -n shop delete secrets/pull".
+// Returns a command such as "kubectl -n shop delete secrets/pull". `objects` are shell words.
+std::string Kubectl(const std::string& ns, std::string_view verb, const std::string& objects) {
+  return "kubectl " + (ns.empty() ? "" : "-n " + base::ShellWord(ns) + " ") + std::string(verb) +
+         " " + objects;
+}
+
+std::string WordFor(const ObjectRef& object) {
+  return base::ShellWord(object.resource->name() + "/" + object.name);
+}
+
 std::string KubectlFor(std::string_view verb, const ObjectRef& object) {
-  return "kubectl " + (object.ns.empty() ? "" : "-n " + base::ShellWord(object.ns) + " ") +
-         std::string(verb) + " " + base::ShellWord(object.resource->name() + "/" + object.name);
+  return Kubectl(object.ns, verb, WordFor(object));
 }
 
 // Returns the command that detaches the object from its policy, by removing a label.
@@ -79,14 +92,28 @@ base::Error NameIsTaken(const ObjectRef& object, const TriggerRule& rule,
               command};
 }
 
-base::Error PredecessorHasLeft(const ObjectRef& object, const std::string& trigger_uid) {
+base::Error PredecessorHasLeft(std::span<const ObjectRef> objects) {
+  constexpr std::size_t kMostNamed = 5;
+  std::set<std::string> described;
+  for (const ObjectRef& object : objects) described.insert(object.Describe());
   return {base::ErrorCode::kDuplicate,
-          object.Describe() +
-              " is left from an earlier trigger of this name, so this trigger gets neither it nor "
-              "access outside its namespace; to hand it over with its data, run: " +
-              KubectlFor("label --overwrite", object) +
-              " generate.kyverno.io/trigger-uid=" + base::ShellWord(trigger_uid) +
-              "; or, to remove it, run: " + KubectlFor("delete", object)};
+          "an earlier trigger of this name has left " +
+              base::JoinSome(std::vector(described.begin(), described.end()), kMostNamed) +
+              ", so this trigger waits, and gets no access outside its namespace; only if it has "
+              "the same owner, hand that over with the command that `portcullis triggers list` "
+              "prints; otherwise delete it"};
+}
+
+std::string HandOverCommand(std::span<const ObjectRef> objects, const std::string& trigger_uid) {
+  // One call of kubectl takes only one namespace.
+  std::map<std::string, std::set<std::string>> words_by_namespace;
+  for (const ObjectRef& object : objects) words_by_namespace[object.ns].insert(WordFor(object));
+  std::vector<std::string> calls;
+  calls.reserve(words_by_namespace.size());
+  for (const auto& [ns, words] : words_by_namespace)
+    calls.push_back(Kubectl(ns, "label --overwrite", base::Join(words, " ")) +
+                    " generate.kyverno.io/trigger-uid=" + base::ShellWord(trigger_uid));
+  return base::Join(calls, " && ");
 }
 
 void Announce(telemetry::Log& log, const std::string& rule, const LeftObject& held) {

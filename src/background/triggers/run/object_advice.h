@@ -4,6 +4,7 @@
 // Builds the messages about objects that the controllers leave alone, and the kubectl commands that
 // they suggest to the user. Both appear in the log and in `portcullis triggers list`.
 
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -25,8 +26,11 @@ LeftObject LeftInDoubt(const ObjectRef& object, Doubt doubt, const std::string& 
 // Returns the error for a rule that finds somebody else's object under the name that it generates.
 base::Error NameIsTaken(const ObjectRef& object, const TriggerRule& rule,
                         const std::string& trigger_uid);
-// Returns the error for a trigger that waits for an object of an earlier trigger of its name.
-base::Error PredecessorHasLeft(const ObjectRef& object, const std::string& trigger_uid);
+// Returns the error for a trigger that waits for objects of an earlier trigger of its name.
+// `objects` may have duplicates, here and in the next function.
+base::Error PredecessorHasLeft(std::span<const ObjectRef> objects);
+// Returns one shell command that hands all these objects over to the trigger with this UID.
+std::string HandOverCommand(std::span<const ObjectRef> objects, const std::string& trigger_uid);
 
 // Logs that the object is held or kept, with the reason and the commands that settle it.
 void Announce(telemetry::Log& log, const std::string& rule, const LeftObject& held);

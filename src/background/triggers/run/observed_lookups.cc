@@ -50,11 +50,10 @@ void ObservedLookups::Intercept(provider::Providers& providers) {
   if (namespaces_ != nullptr) providers.namespaces = this;
 }
 
-Lookups ObservedLookups::Result() const {
+Lookups ObservedLookups::Result(std::int64_t now) const {
   Lookups out = lookups_;
   if (rule_.reads_exceptions)
-    out.answers.emplace_back(HashOfText("exceptions"),
-                             catalog_.ExceptionsDigest(rule_, NowSeconds()));
+    out.answers.emplace_back(HashOfText("exceptions"), catalog_.ExceptionsDigest(rule_, now));
   std::ranges::sort(out.answers);
   out.answers.erase(std::ranges::unique(out.answers).begin(), out.answers.end());
   return out;

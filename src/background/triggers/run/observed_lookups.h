@@ -56,7 +56,8 @@ class ObservedLookups final : private provider::KyvernoContext,
 
   // Forgets earlier lookups, and puts this object in the place of the providers that it observes.
   void Intercept(provider::Providers& providers);
-  Lookups Result() const;
+  // `now` is the time of the evaluation, in Unix seconds.
+  Lookups Result(std::int64_t now) const;
   // It is empty unless the rule may clone.
   const std::vector<Read>& reads() const { return reads_; }
 

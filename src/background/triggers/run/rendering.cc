@@ -113,7 +113,7 @@ base::Result<Rendering> Render(ClusterClient& client, Evaluator& evaluator, cons
   const base::Result<engine::Answer> answer =
       EvaluateRule(evaluator, rule, request, {.match_only = options.only_matches}, &inputs);
   if (!answer.ok() && IsTransient(answer.error())) return answer.error();
-  Rendering out{.lookups = lookups.Result()};
+  Rendering out{.lookups = lookups.Result(client.NowSeconds())};
   out.lookups.has_failed = out.lookups.has_failed || HasFailedCall(evaluator.memo());
   if (!answer.ok()) {
     out.result = Rendering::Result::kFailed;
