@@ -10,9 +10,12 @@ from controllers.cases import (
     common,
     indirect_lookups,
     irreplaceable,
+    ordinary_operations,
     other_actors,
     shared_data,
     upgrades,
 )
 
-common.run_tests(changed_policies, indirect_lookups, irreplaceable, other_actors, shared_data, upgrades)
+common.run_tests(
+    changed_policies, indirect_lookups, irreplaceable, ordinary_operations, other_actors, shared_data, upgrades
+)

@@ -83,7 +83,7 @@ def test_an_absent_field_in_a_precondition(site, ns):
 
     site.define(TEAMS)
     site.put(*BINDINGS)
-    replica = start(site)
+    replica = start(site, GRACE + "1h")
     site.enact(
         binds(ns, "view", ALL_TEAMS, policy="label", rule=unless_absent("metadata.labels.active")),
         binds(ns, "view", ALL_TEAMS, policy="field", rule=unless_absent("spec.shared")),
@@ -96,14 +96,13 @@ def test_an_absent_field_in_a_precondition(site, ns):
         "the other one is not retried", not replica.metric("portcullis_controller_errors_total") and not keys(site, 8)
     )
     site.patch(team("red"), member("red", None, active=None))
-    becomes(
-        "removing the label revokes, and removing the field does not", lambda: binding_names(site, ns), ["field-red"]
-    )
+    becomes("removing the label revokes at once", lambda: binding_names(site, ns), ["field-red"])
+    becomes("removing the field revokes later", lambda: backlog(site, "deleting"), [f"RoleBinding {ns}/field-red"])
     becomes("the team that holds objects is listed", lambda: set(backlog(site, "failed")), {"Team red"})
     check("what is no access stays", data_of(site, "notes-red", ns) and binding_names(site, ns) == ["field-red"])
 
 
-def test_a_custom_resource_waits_while_its_trigger_exists(site, ns):
+def test_a_custom_resource_waits_for_the_grace_period(site, ns):
     database = thing("Database", "db-red", ns, "example.com/v1")
     site.define(TEAMS, stage.definition("example.com", "Database", "databases", "Namespaced"))
     allow(site, "example.com", "databases")
@@ -120,16 +119,16 @@ def test_a_custom_resource_waits_while_its_trigger_exists(site, ns):
     site.patch(team("red"), team("red", active="yes"))
     becomes("its return ends that", lambda: (backlog(site, "deleting"), uid_of(site, database)), ([], before))
     site.remove(team("red"))
-    becomes("the database goes with the team at once", lambda: stored(site, database), None)
+    becomes("its deletion starts one too", lambda: backlog(site, "deleting"), [f"Database {ns}/db-red"])
 
 
-def give_a_namespace(site, ns):
+def give_a_namespace(site, ns, *flags):
     """Returns the leader, when the team red has its Namespace with a NetworkPolicy and a binding, and a password in `ns`."""
     site.define(TEAMS)
     site.put(*BINDINGS)
     allow(site, "", "namespaces")
     allow(site, "networking.k8s.io", "networkpolicies")
-    replica, inside = start(site), {"match": ACTIVE_TEAMS, "namespace": TRIGGER_NAME}
+    replica, inside = start(site, *flags), {"match": ACTIVE_TEAMS, "namespace": TRIGGER_NAME}
     site.enact(
         generates(
             "space",
@@ -181,9 +180,17 @@ def test_a_new_team_of_an_old_name_inherits_nothing(site, ns):
     site.remove(team("red"))
     site.put(team("red", "bob", active="yes"))
     replica.start()
-    becomes("the old Namespace is deleted", lambda: is_alive(site, SPACE), False)
-    becomes("the new team gets another password", lambda: password() not in (None, before), True)
     becomes("nobody has access to the old Namespace", lambda: bound(site, "red"), [])
+    becomes(
+        "the old data is listed",
+        lambda: {"Namespace red", f"Secret {ns}/login-red"} <= set(backlog(site, "unclaimed")),
+        True,
+    )
+    settle(replica, timers=2)
+    check("it outlasts the grace period", is_alive(site, SPACE) and password() == before and not bound(site, "red"))
+    site.remove(SPACE)
+    site.remove(thing("Secret", "login-red", ns))
+    becomes("the new team then gets another password", lambda: password() not in (None, before), True)
     # No controller manager empties and finalizes a Namespace here.
     site.remove(CLOSED)
     site.api.req("PUT", site.api.obj_path(SPACE) + "/finalize", site.get(SPACE) | {"spec": {"finalizers": []}})

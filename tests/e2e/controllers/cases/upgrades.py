@@ -1,9 +1,10 @@
-"""An upgrade from release 0.9 and a rollback to it delete no generated object, and change no content.
+"""An upgrade from release 0.9 or 0.10, and a rollback to it, delete no wanted object and change no content.
 
-The test exists only if PORTCULLIS_EARLIER names the executable of that release.
+A test exists only if PORTCULLIS_EARLIER names the executable of its release.
 """
 
 import os
+import subprocess
 
 from framework.objects import RBAC, thing
 from stage import check
@@ -29,6 +30,7 @@ from controllers.cases.recorded_requests import user
 from controllers.cases.revoked_access import BINDINGS, binds
 
 EARLIER = os.environ.get("PORTCULLIS_EARLIER")
+VERSION = subprocess.check_output([EARLIER, "version"], text=True) if EARLIER else ""
 REQUESTER = "{{request.userInfo.username}}"
 COLLECTIONS = [f"/api/v1/namespaces/%s/{name}" for name in ("configmaps", "secrets", "persistentvolumeclaims")]
 COLLECTIONS.append(f"/apis/{RBAC}/v1/namespaces/%s/rolebindings")
@@ -97,7 +99,7 @@ def switch(site, ns, replica, binary, step):
     return replica
 
 
-if EARLIER:
+if "0.9." in VERSION:
 
     def test_an_upgrade_and_a_rollback_change_no_object(site, ns):
         replica = fill(site, ns)
@@ -122,3 +124,45 @@ if EARLIER:
         )
         settle(replica, timers=2)
         check("the shared objects stay", [contents(site, ns).get(name) for name in ("files", "db")] == shared)
+
+
+if "0.10." in VERSION:
+
+    def test_an_upgrade_and_a_rollback_keep_what_is_wanted(site, ns):
+        def lead_slowly(binary):
+            return site.replica(ALL, GRACE + "1h", "--shutdown-delay=0s", binary=binary)
+
+        def switch_to(binary, step, replica):
+            """Replaces the paused leader while a recorded request waits. Returns the next one, and what has changed."""
+            pause(site, replica)
+            assert site.create(account(step, ns), dry=False, user=user(step)).allowed
+            stop(replica)
+            before, replica = contents(site, ns), lead_slowly(binary)
+            pause(site, replica, position="on")
+            becomes(f"{step}: the request runs", lambda: data_of(site, f"owner-{step}", ns), {"by": step})
+            settle(replica, timers=3)
+            after = contents(site, ns)
+            return replica, [name for name in before if before[name] != after.get(name)]
+
+        site.put(*BINDINGS)
+        replica = lead_slowly(EARLIER)
+        settle(replica)
+        site.enact(
+            classic("shared", ns, CLAIM, PASSWORD),
+            generates("login", ns, kind="Secret", data={"stringData": PASSWORD["stringData"]}),
+            generates("owner", ns, {"by": REQUESTER}),
+            binds(ns, "view"),
+        )
+        for name in ("a", "gone"):
+            assert site.create(account(name, ns), dry=False, user=user(name)).allowed
+        becomes("0.10 generates", lambda: len(contents(site, ns)), 8)
+        settle(replica, timers=1)
+        replica, changed = switch_to(None, "upgrade", replica)
+        check("the upgrade changes no object", not changed, changed)
+        site.remove(account("gone", ns))
+        becomes("a password waits", lambda: f"Secret {ns}/login-gone" in backlog(site, "deleting"), True)
+        settle(replica, timers=2)
+        replica, changed = switch_to(EARLIER, "rollback", replica)
+        check("the rollback ends the wait, and changes nothing else", changed == ["login-gone"], changed)
+        replica, changed = switch_to(None, "again", replica)
+        check("a second upgrade changes no object", not changed, changed)
