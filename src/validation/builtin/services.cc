@@ -2,6 +2,8 @@
 // IP families are unknown here, so they are not checked. Most functions are named after what they
 // check, and the rule table below (see rules.h) applies them to fields.
 
+#include <cstdint>
+
 #include "absl/container/flat_hash_map.h"
 #include "base/strings.h"
 #include "go/text.h"
