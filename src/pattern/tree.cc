@@ -5,20 +5,12 @@
 
 #include "base/hash.h"
 #include "base/text.h"
+#include "pattern/labels.h"
 
 namespace portcullis::pattern {
 namespace {
 
 using doc::Value;
-
-// Where a map stands: only labels and annotations may have wildcards in their keys.
-enum class Place : std::uint8_t { kElsewhere, kMetadata, kLabels };
-
-Place Below(Place place, std::string_view key) {
-  if (key == "metadata") return Place::kMetadata;
-  const bool labels = key == "labels" || key == "annotations";
-  return place == Place::kMetadata && labels ? Place::kLabels : Place::kElsewhere;
-}
 
 bool ComesFirst(Anchor anchor) {
   return anchor == Anchor::kCondition || anchor == Anchor::kExistence ||

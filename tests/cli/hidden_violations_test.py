@@ -35,6 +35,15 @@ class Forms(Admission):
 
 
 class WildcardKeys(Forms):
+    def test_a_variable_of_any_type_checks_its_label(self):
+        for field, value, text in ("priority", 5, "5"), ("hostPID", True, "true"):
+            labels = {"size": f"{{{{ request.object.spec.{field} }}}}"}
+            for written in labels, f"{{{{ {{size: request.object.spec.{field}}} }}}}":
+                policy = shaped({"metadata": {"labels": written}})
+                items = [in_shop(pod(**{field: value}), labels={"size": size}) for size in (text, "7")]
+                self.assertEqual([self.admits([policy], item) for item in items], [True, False], written)
+                self.assertIn("label-variables", self.differences(policy))
+
     def test_a_wildcard_key_checks_every_match(self):
         def profiles(app, proxy):
             return in_shop(pod(), annotations={PROFILE + "app": app, PROFILE + "proxy": proxy})

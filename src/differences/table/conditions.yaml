@@ -300,6 +300,16 @@
       data: kyverno-patterns
       when: {pattern.metadata.annotations: '*"a*":*', match.outcome: pass}
       answer: at path /metadata/annotations/
+- id: label-variables
+  about: A variable that gives the pattern of a label or annotation something other than a string
+  peer: Kyverno does not check that label at all
+  what: If a variable gives the pattern of a label or annotation a number, a boolean or null, Portcullis compares the label with that value as text. Null gives the empty text
+  reason: A check should not vanish because of the type of a value
+  advice: Repair the objects that `portcullis scan` lists. If null is to allow any value, give the variable the default `'*'`
+  directions: [denies-more]
+  policy: >-
+    rule.type == 'validate' && rule.fields.exists(f, f.variables && f.path.matches('(pattern|anyPattern)/(.*/)?metadata/(labels|annotations)(/|$)'))
+  request: blamed
 - id: optional-lists
   about: An `=( )` list whose items are all skipped by a condition
   peer: Kyverno skips the whole pattern, so a Pod with an exempt init container is not checked at all

@@ -11,6 +11,7 @@
 #include "base/shorten.h"
 #include "doc/expansion.h"
 #include "json/json.h"
+#include "pattern/labels.h"
 #include "pattern/matcher.h"
 #include "policy/kyverno/classic/debug_rules.h"
 #include "policy/kyverno/classic/loop.h"
@@ -89,7 +90,8 @@ class PatternCheck final : public Check {
     if (!pattern.ok()) {
       return RuleResult::Error(run.Join({"variable substitution failed: ", pattern.error}));
     }
-    return Match(run, subject, Matchers(pattern.value, run.arena()), pattern.value);
+    const Value filled = pattern::WithLabelsAsText(pattern_.document(), pattern.value, run.arena());
+    return Match(run, subject, Matchers(filled, run.arena()), filled);
   }
 
   bool is_pattern() const override { return true; }
