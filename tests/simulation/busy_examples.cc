@@ -82,7 +82,7 @@ constexpr const char* kCreationsOfTeams =
 constexpr int kFloodedNamespaces = 40;
 
 // Sends 20 requests of 7 KiB a second for a minute, each of which another webhook rejects.
-// `neighbour` sends a Namespace and a ConfigMap each second, which must be admitted and noted.
+// Bob sends a Namespace and a ConfigMap in shop each second, which must be admitted and noted.
 void ExpectRoomBesideFlood(const std::function<std::string(int number)>& namespace_of,
                            const std::string& failure_policy = "Fail") {
   BusyCluster cluster(kCreationsOfTeams, NoteNamed("of-{{request.object.metadata.name}}"),
@@ -115,6 +115,59 @@ void ExpectRoomBesideFlood(const std::function<std::string(int number)>& namespa
 void ABusyNamespaceLeavesRoomForOthers() {
   for (const char* failure_policy : {"Fail", "Ignore"})
     ExpectRoomBesideFlood([](int) { return "area-0"; }, failure_policy);
+}
+
+void ABusyUserLeavesRoomForOthersInTheNamespace() {
+  ExpectRoomBesideFlood([](int) { return "shop"; });
+}
+
+// The API server refuses each attempt, because the ConfigMap exists.
+void ManyServiceAccountsLeaveRoomForOtherNamespaces() {
+  for (const bool begins_with_large : {false, true}) {
+    BusyCluster cluster(kCreationsOfTeams, NoteNamed("of-{{request.object.metadata.name}}"));
+    cluster.AddNamespace("area");
+    Expect(cluster.Send(CreationIn("area", "team-taken", "ann")).ok());
+    for (int number = 0; begins_with_large && number < 8; ++number)
+      cluster.Post(CreationIn("area", "team-taken", "ann", 100));
+    int refusals = 0;
+    std::size_t fullest_kib = 0;
+    for (int number = 0; number < 2000; ++number) {
+      const std::string account = "system:serviceaccount:area:" + std::to_string(number);
+      cluster.Post(CreationIn("area", "team-taken", account, 7));
+      cluster.RunFor(50);
+      if (number % 20 == 0)
+        cluster.Post(CreationIn("shop", "team-" + std::to_string(number), "bob", 3), &refusals);
+      fullest_kib = std::max(fullest_kib, cluster.JournalKiB());
+    }
+    cluster.RunFor(2 * kResyncPeriod);
+    Expect(refusals == 0 && cluster.HasNote("of-team-1980"));
+    Expect(fullest_kib >= 500 && fullest_kib < 950);
+  }
+}
+
+// Bob sends 24 requests at once, and later far more than a share one after another.
+void LargeRequestsCostANeighbourInTheNamespaceNothing() {
+  BusyCluster cluster(kCreationsOfTeams, NoteNamed("of-{{request.object.metadata.name}}"));
+  cluster.Stop(1 - cluster.leader(), /*is_graceful=*/true);
+  const auto flood = [&cluster] {
+    for (int number = 0; number < 20; ++number) {
+      cluster.Post(CreationIn("shop", "team-never-" + std::to_string(number), kRejectedUser, 100));
+      cluster.RunFor(20);
+    }
+    Expect(cluster.JournalKiB() >= 500);
+  };
+  flood();
+  int refusals = 0;
+  for (int number = 0; number < 24; ++number)
+    cluster.Post(CreationIn("shop", "team-a" + std::to_string(number), "bob", 4), &refusals);
+  cluster.RunFor(10 * kResyncPeriod);
+  flood();
+  for (int number = 0; number < 40; ++number) {
+    Expect(cluster.Send(CreationIn("shop", "team-b" + std::to_string(number), "bob", 7)).ok());
+    cluster.RunFor(200);
+  }
+  cluster.RunFor(2 * kResyncPeriod);
+  Expect(refusals == 0 && cluster.HasNote("of-team-a23") && cluster.HasNote("of-team-b39"));
 }
 
 void ABusyUserOfManyNamespacesLeavesRoomForOthers() {
@@ -154,12 +207,14 @@ void AnOrdinaryBurstOfOneUserIsAdmitted() {
   Expect(refusals == 0 && cluster.HasNote("of-team-0") && cluster.HasNote("of-team-399"));
 }
 
+// Each attempt comes from another user, and the API server refuses it because the ConfigMap exists.
 void ANamespaceIsBusyOnlyForAWhile() {
   BusyCluster cluster(kCreationsOfTeams, NoteNamed("of-{{request.object.metadata.name}}"));
   cluster.AddNamespace("area");
   const auto flood = [&cluster](const std::string& ns) {
     for (int number = 0; number < 400; ++number) {
-      cluster.Post(CreationIn(ns, "team-never-" + std::to_string(number), kRejectedUser, 7));
+      cluster.Post(
+          CreationIn(ns, "team-" + std::to_string(number % 20), std::to_string(number), 7));
       cluster.RunFor(20);
     }
   };
@@ -249,6 +304,9 @@ void OnlySoManyRequestsShareADelay() {
 
 void RunBusyExamples() {
   Run<ABusyNamespaceLeavesRoomForOthers>();
+  Run<ABusyUserLeavesRoomForOthersInTheNamespace>();
+  Run<ManyServiceAccountsLeaveRoomForOtherNamespaces>();
+  Run<LargeRequestsCostANeighbourInTheNamespaceNothing>();
   Run<ABusyUserOfManyNamespacesLeavesRoomForOthers>();
   Run<ABusyUserOfClusterScopedObjectsLeavesRoomForOthers>();
   Run<ABusyNamespaceCostsItsUserNothingElsewhere>();

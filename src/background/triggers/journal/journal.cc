@@ -72,8 +72,11 @@ base::Result<std::map<std::string, std::string>> ReadJournal(ClusterClient& clie
   return out;
 }
 
-JournalWriter::JournalWriter(Environment& env)
-    : env_(env), recovery_(env.loop(), [this] { ForgetComplaints(); }), pace_(env.loop(), [this] {
+JournalWriter::JournalWriter(Environment& env, OnWritten on_written)
+    : env_(env),
+      on_written_(std::move(on_written)),
+      recovery_(env.loop(), [this] { ForgetComplaints(); }),
+      pace_(env.loop(), [this] {
         for (std::size_t shard = 0; shard < shards_.size(); ++shard) Flush(shard);
       }) {}
 
@@ -194,6 +197,7 @@ void JournalWriter::Send(std::size_t shard, bool creates) {
     if (creates && answer.is_conflict()) return Send(shard, /*creates=*/false);
     if (answer.ok()) {
       shards_[shard].pace.Count(answer.object, env_.client.NowSeconds(), uv_now(env_.loop()));
+      if (on_written_) on_written_(shard, answer.object);
       return finish(true, {}, MetadataField(answer.object, "resourceVersion"));
     }
     if (creates || !IsMissing(answer)) return finish(false, answer.problem);

@@ -74,8 +74,10 @@ class JournalWriter {
  public:
   static constexpr std::size_t kMaxBatchBytes = std::size_t{128} << 10;
   using Done = std::function<void(bool is_stored)>;
+  using OnWritten = std::function<void(std::size_t shard, const doc::Value& secret)>;
 
-  explicit JournalWriter(Environment& env);
+  // `on_written` gets the whole Secret after each successful write.
+  explicit JournalWriter(Environment& env, OnWritten on_written = {});
   ~JournalWriter();
   JournalWriter(const JournalWriter&) = delete;
   JournalWriter& operator=(const JournalWriter&) = delete;
@@ -130,6 +132,7 @@ class JournalWriter {
                    std::string_view version);
 
   Environment& env_;
+  const OnWritten on_written_;
   std::array<Shard, kJournalShards> shards_;
   // Calls ForgetComplaints a minute after the last failure.
   net::Timer recovery_;

@@ -45,7 +45,7 @@ struct JournalEntry {
   // is empty for a cluster-scoped object, such as a Namespace.
   std::string namespace_digest;
   std::string user_digest;
-  // True if the entry's namespace or user has recently recorded so much that it counts as large.
+  // True if the entry's namespace or user has so much in the journal that it counts as large.
   bool is_of_busy_sender = false;
 
   // Returns the OBJECT_DIGEST of the key.

@@ -27,7 +27,7 @@ constexpr std::size_t kOptionalBytes = kJournalShardBytes / 2;
 
 RequestRecorder::RequestRecorder(Environment& env)
     : env_(env),
-      journal_(env),
+      journal_(env, std::bind_front(&RecentSenders::OnWritten, &senders_)),
       large_(env, journal_),
       retry_(env.loop(),
              [this] {
