@@ -140,7 +140,9 @@ def test_a_request_waits_for_its_resource(site, ns):
         data={"0123456789abcdef.1.1": base64.b64encode(gzip.compress(entry.encode())).decode()},
     )
     site.put(secret)
-    check("the log says why", eventually(lambda: "its resource is not served" in replica.log()), replica.log()[-1000:])
+    # The leader counts the 40 seconds in which a request may be under way from when it first sees the entry.
+    is_logged = eventually(lambda: "its resource is not served" in replica.log(), 120)
+    check("the log says why", is_logged, replica.log()[-1000:])
     check("and the request is kept", stored(site, secret).get("data") == secret["data"])
 
 
