@@ -16,8 +16,8 @@ namespace {
 std::uint64_t NumericVersionOf(const doc::Value& object) {
   const std::string_view text = MetadataField(object, "resourceVersion");
   std::uint64_t version = 0;
-  const char* const end = text.data() + text.size();
-  return std::from_chars(text.data(), end, version).ptr == end ? version : 0;
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), version);
+  return parsed.ptr == text.data() + text.size() ? version : 0;
 }
 
 }  // namespace
