@@ -26,6 +26,20 @@ base::Result<bool> WasReinstalledSince(ClusterClient& client, const ApiResource&
   return crd.exists && crd.created > seconds;
 }
 
+// Returns true if a backup tool has written an earlier trigger's object over the one that a rule
+// had just generated for this trigger. Such an object is no older than the trigger, and no rule has
+// given it the UID in its labels since its creation.
+bool WasRestoredOver(const Value& live, const Value& trigger) {
+  if (CreationOf(live).seconds < CreationOf(trigger).seconds) return false;
+  base::Arena arena;
+  doc::ListBuilder owners_of_uid;
+  for (const Value& entry : doc::Items(MapAt(live, "metadata"), "managedFields")) {
+    const Value labels = MapAt(entry, {"fieldsV1", "f:metadata", "f:labels"});
+    if (labels.Find("f:generate.kyverno.io/trigger-uid") != nullptr) owners_of_uid.Add(entry);
+  }
+  return !MayBeOriginal(WithMetadata(live, "managedFields", owners_of_uid.Build(arena), arena));
+}
+
 // Returns true if the trigger equals the deleted one for which a rule last wanted `live`, and was
 // created within the grace period. Equal triggers can belong to different people if a rule reads
 // the requester, or if their Namespace is new.
@@ -52,7 +66,7 @@ base::Result<Predecessor> Predecessors::HaveLeft(const ObjectRef& ref, const Val
   const bool is_inside = !ref.ns.empty() && ref.ns == HomeOf(trigger);
   if (is_inside || !IsPossession(ref, live) ||
       GenerateLabel(live, "trigger-uid") == MetadataField(object, "uid") ||
-      (!note.is_original() && !MayBeOriginal(live)))
+      (!note.is_original() && !MayBeOriginal(live)) || WasRestoredOver(live, object))
     return Predecessor::kNo;
   const std::int64_t created = CreationOf(live).seconds;
   const std::string key = TriggerKeyOf(catalog, ref, live);
