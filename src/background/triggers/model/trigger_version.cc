@@ -1,5 +1,7 @@
 #include "background/triggers/model/trigger_version.h"
 
+#include <string_view>
+
 #include "background/cluster/objects.h"
 #include "background/triggers/model/downstream.h"
 
@@ -7,9 +9,12 @@ namespace portcullis::background {
 
 TriggerVersion TriggerVersion::Of(const doc::Value& trigger) {
   base::Arena arena;
-  const doc::Value written =
-      WithAnnotation(WithMetadata(trigger, "finalizers", {}, arena),
-                     "kubectl.kubernetes.io/last-applied-configuration", {}, arena);
+  doc::Value written = WithMetadata(trigger, "finalizers", {}, arena);
+  // Kubernetes counts a workload's rollouts in an annotation, which starts again at 1 in a new one.
+  for (const std::string_view key :
+       {"kubectl.kubernetes.io/last-applied-configuration", "deployment.kubernetes.io/revision",
+        "deprecated.daemonset.template.generation"})
+    written = WithAnnotation(written, key, {}, arena);
   const doc::Value content = ContentOf(written, arena);
   return {.metadata = HashOf(MapAt(content, "metadata")),
           .content = HashOf(doc::WithoutEntry(arena, content, "metadata")),

@@ -11,8 +11,8 @@
 namespace portcullis::background {
 
 struct TriggerVersion {
-  // The digest of the labels, annotations and owners. Finalizers do not count, and nor does the
-  // annotation of `kubectl apply`.
+  // The digest of the labels, annotations and owners. Finalizers do not count, and nor do the
+  // annotations of `kubectl apply` and of a workload's revision.
   std::uint64_t metadata = 0;
   // The digest of all other fields but the status.
   std::uint64_t content = 0;
