@@ -145,8 +145,9 @@ void ApiServer::Load(const Value& object) {
 
 ApiServer::Selection ApiServer::Select(const Request& request) const {
   static const std::set<std::string> kOptions = {
-      "allowWatchBookmarks", "continue", "dryRun",          "fieldManager",   "fieldSelector",
-      "labelSelector",       "limit",    "resourceVersion", "timeoutSeconds", "watch"};
+      "allowWatchBookmarks", "continue",       "dryRun",        "fieldManager",
+      "fieldSelector",       "force",          "labelSelector", "limit",
+      "resourceVersion",     "timeoutSeconds", "watch"};
   Selection out;
   const std::size_t mark = std::min(request.target.find('?'), request.target.size());
   if (mark != request.target.size()) {
@@ -188,6 +189,8 @@ ApiServer::Selection ApiServer::Select(const Request& request) const {
   if (out.label.find_first_of(",!( ") != std::string::npos) NotModelled(request, "this selector");
   if (out.query.contains("resourceVersion") != out.query.contains("watch"))
     NotModelled(request, "a list at a version, or a watch without one");
+  if (out.query.contains("force") && !request.IsServerSideApply())
+    NotModelled(request, "force without an apply");
   out.is_metadata_only = request.accept.find("as=PartialObjectMetadata") != std::string::npos;
   return out;
 }
@@ -265,6 +268,7 @@ Response ApiServer::Handle(const Request& request) {
   if (selection.is_collection && request.method == "POST") return Create(request, selection);
   if (selection.is_collection) NotModelled(request, "this method for a collection");
   if (selection.subresource == "finalize") return Finalize(request, selection);
+  if (request.IsServerSideApply()) return Apply(request, selection);
   if (request.method == "PUT" || request.method == "PATCH") return Update(request, selection);
   if (request.method == "DELETE") return Delete(request, selection);
   if (request.method != "GET") NotModelled(request, "this method");
@@ -391,9 +395,12 @@ Response ApiServer::Store(const Request& request, const Selection& selection, co
   ++version_;
   if (!after.is_null()) {
     const std::string manager = selection.Option("fieldManager");
-    const Value fields = ManagedFieldsAfter(before, after, manager.empty() ? request.user : manager,
-                                            selection.subresource,
-                                            written_at.empty() ? Timestamp() : written_at, arena_);
+    const std::string_view time = written_at.empty() ? Timestamp() : written_at;
+    const Value fields =
+        request.IsServerSideApply()
+            ? ManagedFieldsAfterApply(before, after, Parse(request.body), manager, time, arena_)
+            : ManagedFieldsAfter(before, after, manager.empty() ? request.user : manager,
+                                 selection.subresource, time, arena_);
     after = WithMetadata(after, "managedFields", fields, arena_);
     after = WithMetadata(after, "resourceVersion",
                          doc::MakeString(arena_, std::to_string(version_)), arena_);
@@ -475,7 +482,8 @@ Value ApiServer::Updated(const Selection& selection, const Value& before, const 
 
 Response ApiServer::Update(const Request& request, const Selection& selection) {
   const bool is_patch = request.method == "PATCH";
-  if (is_patch && request.content_type != "application/merge-patch+json")
+  const bool is_apply = request.IsServerSideApply();
+  if (is_patch && !is_apply && request.content_type != "application/merge-patch+json")
     NotModelled(request, request.content_type);
   const std::string key = KeyOf(*selection.resource, selection.ns, selection.name);
   const Value body = Parse(request.body);
@@ -489,15 +497,46 @@ Response ApiServer::Update(const Request& request, const Selection& selection) {
         return Failure(409, "Conflict", selection.name);
     }
     const Value old = selection.subresource == "scale" ? ScaleOf(before) : before;
-    const Value after =
-        Updated(selection, before, is_patch ? patch::ApplyMergePatch(arena_, old, body) : body);
+    const std::string manager = selection.Option("fieldManager");
+    const Value after = Updated(selection, before,
+                                is_apply   ? Applied(before, body, manager, arena_)
+                                : is_patch ? patch::ApplyMergePatch(arena_, old, body)
+                                           : body);
+    if (is_apply && selection.Option("force") != "true" &&
+        Conflicts(before, after, manager, arena_))
+      return Failure(409, "Conflict", selection.name);
     if (IsTooLarge(after)) return Failure(422, "FieldValueTooLong", selection.name);
     if (!Admits(request, selection, before, after, {}))
       return Failure(403, "Forbidden", selection.name);
     if (Find(key).bits() != before.bits()) continue;
-    if (doc::DataEqual(after, before)) return {200, Shown(selection, before)};
-    const bool is_finalized = background::IsTerminating(after) && !HasFinalizers(after);
+    // An apply that changes no value can still gain or give up fields.
+    const bool has_same_owners =
+        !is_apply ||
+        doc::DataEqual(ManagedFieldsAfterApply(before, after, body, manager, {}, arena_),
+                       FieldAt(before, {"metadata", "managedFields"}));
+    if (doc::DataEqual(after, before) && has_same_owners) return {200, Shown(selection, before)};
+    const bool is_finalized = background::IsTerminating(after) && !HasFinalizers(after) &&
+                              selection.resource->plural != "namespaces";
     return Store(request, selection, before, is_finalized ? Value() : after);
+  }
+}
+
+Response ApiServer::Apply(const Request& request, const Selection& selection) {
+  const Value manifest = Parse(request.body);
+  if (selection.Option("fieldManager").empty() || !selection.subresource.empty() ||
+      manifest.Find("stringData") != nullptr)
+    NotModelled(request, "this apply");
+  // If the object comes or goes during admission, the API server starts again.
+  const std::string key = KeyOf(*selection.resource, selection.ns, selection.name);
+  for (;;) {
+    if (objects_.contains(key)) {
+      const Response updated = Update(request, selection);
+      if (updated.status != 404) return updated;
+    } else if (!MetadataField(manifest, "uid").empty()) {
+      return Failure(409, "Conflict", selection.name);
+    } else if (const Response created = Create(request, selection); created.status != 409) {
+      return created;
+    }
   }
 }
 

@@ -26,6 +26,7 @@
 namespace portcullis::simulation {
 
 inline constexpr std::string_view kControllersUser = "system:serviceaccount:portcullis:portcullis";
+inline constexpr const char* kApplyPatch = "application/apply-patch+yaml";
 
 struct Request {
   std::string method = "GET";
@@ -36,6 +37,8 @@ struct Request {
   std::string accept = {};
   int replica = -1;           // that has sent it
   std::uint64_t sent_at = 0;  // milliseconds
+
+  bool IsServerSideApply() const { return method == "PATCH" && content_type == kApplyPatch; }
 };
 
 struct Response {
@@ -129,6 +132,7 @@ class ApiServer {
   Response List(const Selection& selection);
   Response Create(const Request& request, const Selection& selection);
   Response Update(const Request& request, const Selection& selection);
+  Response Apply(const Request& request, const Selection& selection);
   Response Delete(const Request& request, const Selection& selection);
   Response Finalize(const Request& request, const Selection& selection);
   // The object that a write of `given` makes of `before`, without its managedFields.

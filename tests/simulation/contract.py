@@ -18,6 +18,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "harness"))
 from finding import find_tests  # noqa: E402
 
 NS = "contract"
+JSON = "application/json"
 MAPS, SECRETS = (f"/api/v1/namespaces/{NS}/{name}" for name in ("configmaps", "secrets"))
 DEPLOYMENTS, JOBS = f"/apis/apps/v1/namespaces/{NS}/deployments", f"/apis/batch/v1/namespaces/{NS}/jobs"
 REVISION = "deployment.kubernetes.io/revision"
@@ -25,13 +26,15 @@ POD = {"metadata": {"labels": {"a": "b"}}, "spec": {"containers": [{"name": "c",
 
 
 class Client:
-    """`send` takes a method, a target, a body and an Accept header, and returns the status, the text and the Date header of the response."""
+    """`send` takes a method, a target, a body, its type and an Accept header, and returns the status, the text and the Date header of the response."""
 
     def __init__(self, send, patience):
         self.send, self.patience = send, patience
 
-    def call(self, method, target, body=None, accept="application/json"):
-        status, text, _ = self.send(method, target, "" if body is None else json.dumps(body), accept)
+    def call(self, method, target, body=None, accept=JSON, applies=False):
+        patch = "application/apply-patch+yaml" if applies else "application/merge-patch+json"
+        text = "" if body is None else json.dumps(body)
+        status, text, _ = self.send(method, target, text, patch if method == "PATCH" else JSON, accept)
         return status, json.loads(text)
 
     def must(self, method, target, body=None):
@@ -44,14 +47,18 @@ class Client:
             "POST", f"{path}?fieldManager={manager}", {"metadata": {"name": name} | (metadata or {})} | members
         )
 
+    def apply(self, name, manager, data, options=""):
+        """Applies a ConfigMap on the server side, and returns the status and the answer."""
+        manifest = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}, "data": data}
+        return self.call("PATCH", f"{MAPS}/{name}?fieldManager={manager}{options}", manifest, applies=True)
+
     def find(self, path):
         status, answer = self.call("GET", path)
         return answer if status == 200 else None
 
     def events(self, path, since, selector):
-        text = self.send(
-            "GET", f"{path}?watch=1&timeoutSeconds=1&resourceVersion={since}&{selector}", "", "application/json"
-        )[1]
+        target = f"{path}?watch=1&timeoutSeconds=1&resourceVersion={since}&{selector}"
+        text = self.send("GET", target, "", JSON, JSON)[1]
         return [json.loads(line) for line in text.splitlines()]
 
     def wait(self, what, condition):
@@ -105,7 +112,7 @@ def test_an_answer_is_dated_by_the_clock_of_the_timestamps(api):
     made = api.create(MAPS, "dated")
     created = datetime.datetime.fromisoformat(made["metadata"]["creationTimestamp"])
     for target in ("/dated", "/missing", f"?watch=1&timeoutSeconds=1&resourceVersion={version(made)}"):
-        date = api.send("GET", MAPS + target, "", "application/json")[2]
+        date = api.send("GET", MAPS + target, "", JSON, JSON)[2]
         sent = email.utils.parsedate_to_datetime(date)
         assert date == email.utils.format_datetime(sent, usegmt=True)
         assert 0 <= (sent - created).total_seconds() <= 1 + api.patience
@@ -168,6 +175,29 @@ def test_managed_fields_name_who_has_changed_a_field(api):
     assert list(managers(restored)) == [("first", "")], "whoever has lost all fields is no longer named"
 
 
+def test_an_apply_removes_only_what_nobody_else_owns(api):
+    status, made = api.apply("applied", "first", {"a": "1", "b": "1", "c": "1"})
+    entry = managers(made)["first", ""]
+    assert (status, entry["operation"], "time" in entry) == (201, "Apply", True)
+    assert entry["fieldsV1"] == {"f:data": {"f:a": {}, "f:b": {}, "f:c": {}}}
+    assert api.apply("applied", "first", made["data"]) == (200, made)
+    shared = api.apply("applied", "second", {"b": "1"})[1]
+    assert version(shared) > version(made) and managers(shared)["first", ""] == entry
+    assert "time" not in managers(shared)["second", ""], "an apply that changes no value gets no time"
+    assert api.apply("applied", "first", {"a": "2"})[1]["data"] == {"a": "2", "b": "1"}
+
+
+def test_an_apply_takes_a_field_only_by_force(api):
+    api.create(MAPS, "forced", data={"a": "1", "b": "1"})
+    assert api.apply("forced", "second", {"a": "2"})[0] == 409
+    forced = api.apply("forced", "second", {"a": "2"}, "&force=true")[1]
+    assert forced["data"] == {"a": "2", "b": "1"}
+    assert managers(forced)["first", ""]["fieldsV1"] == {"f:data": {".": {}, "f:b": {}}}
+    updated = api.must("PATCH", MAPS + "/forced?fieldManager=second", {"data": {"c": "1"}})
+    entries = updated["metadata"]["managedFields"]
+    assert sorted(one["operation"] for one in entries if one["manager"] == "second") == ["Apply", "Update"]
+
+
 def test_a_backup_tool_can_put_managed_fields_back(api):
     original = api.create(MAPS, "original", data={"a": "1"})
     api.create(MAPS, "restored", manager="backup", data={"a": "1"})
@@ -219,6 +249,17 @@ def test_a_job_orphans_its_dependents_by_default(api):
     assert "ownerReferences" not in api.find(MAPS + "/orphaning")["metadata"]
 
 
+def test_another_finalizer_outlasts_an_orphaning(api):
+    owner = api.create(MAPS, "slow-owner", metadata={"finalizers": ["example.com/held"]})
+    api.create(MAPS, "released", metadata=owned_by(owner))
+    api.must("DELETE", MAPS + "/slow-owner", {"propagationPolicy": "Orphan"})
+    api.wait("the orphaning ends", lambda: "orphan" not in api.find(MAPS + "/slow-owner")["metadata"]["finalizers"])
+    assert "ownerReferences" not in api.find(MAPS + "/released")["metadata"]
+    api.must("PATCH", MAPS + "/released", {"metadata": owned_by(owner)})
+    api.must("PATCH", MAPS + "/slow-owner", {"metadata": {"finalizers": None}})
+    api.wait("a dependent that has got its owner back is collected", lambda: not api.find(MAPS + "/released"))
+
+
 def test_a_namespace_goes_with_its_content(api):
     spaces, maps = "/api/v1/namespaces", "/api/v1/namespaces/brief/configmaps"
     first = api.create(spaces, "brief")
@@ -226,6 +267,7 @@ def test_a_namespace_goes_with_its_content(api):
     api.create(maps, "slow", metadata={"finalizers": ["example.com/held"]})
     api.must("DELETE", spaces + "/brief")
     api.wait("its content is deleted", lambda: not api.find(maps + "/plain"))
+    api.must("PATCH", spaces + "/brief", {"metadata": {"labels": {"late": "yes"}}})
     assert api.find(spaces + "/brief")["metadata"]["deletionTimestamp"]
     status, answer = api.call("POST", maps, {"metadata": {"name": "late"}})
     assert status == 403, (status, answer)
@@ -288,9 +330,9 @@ def main():
         sys.exit(__doc__)
     with subprocess.Popen([sys.argv[1], "--serve"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as server:
 
-        def send(method, target, body, accept):
+        def send(method, target, body, content_type, accept):
             print(
-                json.dumps({"method": method, "target": target, "body": body, "accept": accept}),
+                json.dumps({"method": method, "target": target, "body": body, "type": content_type, "accept": accept}),
                 file=server.stdin,
                 flush=True,
             )

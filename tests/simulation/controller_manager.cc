@@ -47,10 +47,15 @@ void ControllerManager::Patch(const Value& object, const std::string& subresourc
 }
 
 void ControllerManager::OrphanDependentsOf(const Value& owner) {
-  for (const auto& [key, object] : std::map(server_.objects())) {
-    const auto owners = doc::Items(MapAt(object, "metadata"), "ownerReferences");
-    if (!owners.empty() && owners.front().StringAt("uid") == MetadataField(owner, "uid"))
-      Patch(object, "", server_.Parse(R"({"ownerReferences":null})"));
+  if (orphaned_.emplace(MetadataField(owner, "uid")).second) {
+    const std::size_t writes_before = server_.log().size();
+    for (const auto& [key, object] : std::map(server_.objects())) {
+      const auto owners = doc::Items(MapAt(object, "metadata"), "ownerReferences");
+      if (!owners.empty() && owners.front().StringAt("uid") == MetadataField(owner, "uid"))
+        Patch(object, "", server_.Parse(R"({"ownerReferences":null})"));
+    }
+    // Those writes cause another round. Others can act before that removes the finalizer.
+    if (server_.log().size() != writes_before) return;
   }
   doc::ListBuilder others;
   for (const Value& one : doc::Items(MapAt(owner, "metadata"), "finalizers")) {
@@ -66,6 +71,8 @@ void ControllerManager::Reconcile() {
   std::set<std::string_view> uids;
   for (const auto& [key, object] : objects) uids.insert(MetadataField(object, "uid"));
   for (const auto& [key, object] : objects) {
+    // The write that has changed the object meanwhile causes another round.
+    if (server_.Find(key).bits() != object.bits()) continue;
     const Value metadata = MapAt(object, "metadata");
     const auto owners = doc::Items(metadata, "ownerReferences");
     if (owners.size() > 1) Abort("the garbage collector does not model several owners");

@@ -5,6 +5,7 @@
 // the namespace controller, and the Deployment controller's revision annotation.
 
 #include <map>
+#include <set>
 #include <string>
 
 #include "api_server.h"
@@ -24,6 +25,7 @@ class ControllerManager {
 
   ApiServer& server_;
   std::map<std::string, doc::Value> templates_;  // that were rolled out, by the Deployment's UID
+  std::set<std::string> orphaned_;  // the UIDs of the owners whose dependents have been released
 };
 
 }  // namespace portcullis::simulation

@@ -30,7 +30,7 @@ constexpr const char* kUsage =
     "       controller_simulator --transcript SEED\n"
     "       controller_simulator --serve\n";
 
-// Answers one request on each line of the input: {"method", "target", "body", "accept"}.
+// Answers one request on each line of the input: {"method", "target", "body", "type", "accept"}.
 int Serve() {
   ApiServer server;
   ServeBindingsAndClaims(server);
@@ -40,6 +40,7 @@ int Serve() {
     const Request request{.method = std::string(given.StringAt("method")),
                           .target = std::string(given.StringAt("target")),
                           .body = std::string(given.StringAt("body")),
+                          .content_type = std::string(given.StringAt("type")),
                           .accept = std::string(given.StringAt("accept"))};
     std::optional<ApiServer::Watch> watch = server.WatchOf(request);
     const Response response = watch ? Response() : server.Handle(request);
@@ -49,7 +50,10 @@ int Serve() {
                                                       {"body", body},
                                                       {"date", ApiServer::Date()}}))
               << std::endl;
-    manager.Reconcile();
+    for (std::size_t writes = 0; writes != server.log().size();) {
+      writes = server.log().size();
+      manager.Reconcile();
+    }
   }
   return 0;
 }

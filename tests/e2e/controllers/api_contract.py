@@ -17,12 +17,11 @@ sys.path.append(str(stage.ROOT / "tests/simulation"))
 import contract
 
 
-def send(method, target, body, accept):
+def send(method, target, body, content_type, accept):
     connection = http.client.HTTPSConnection(
         "127.0.0.1", server.PORTS.api, context=stage.probe_trust(), timeout=stage.PATIENCE
     )
     try:
-        content_type = "application/merge-patch+json" if method == "PATCH" else "application/json"
         connection.request(
             method,
             target,
