@@ -6,8 +6,8 @@ set(simulated time uv_now uv_run uv_close uv_is_active uv_loop_init uv_loop_clos
 list(TRANSFORM simulated PREPEND "LINKER:--wrap=")
 
 add_library(simulation_judge STATIC)
-pc_join(simulation_judge judge/contract.cc judge/judge.cc judge/requests.cc judge/rest.cc judge/rules.cc judge/timeline.cc
-        judge/timing.cc judge/writes.cc)
+pc_join(simulation_judge judge/contract.cc judge/judge.cc judge/losses.cc judge/namesakes.cc judge/origin.cc
+        judge/requests.cc judge/rest.cc judge/rules.cc judge/sorts.cc judge/timeline.cc judge/timing.cc judge/writes.cc)
 target_include_directories(simulation_judge PUBLIC .)
 target_link_libraries(simulation_judge PRIVATE pc_background pc_warnings pc_test_warnings)
 

@@ -21,6 +21,12 @@ using doc::Value;
 using kube::LabelsOf;
 using kube::MetadataField;
 
+inline constexpr std::string_view kLastApplied = "kubectl.kubernetes.io/last-applied-configuration";
+// Tools and mutate-existing rules add labels with this prefix, which are no part of the content.
+inline constexpr std::string_view kToolPrefix = "tool.example.com/";
+// A mutate-existing rule writes this label. Its values are numbers that never decrease.
+inline constexpr std::string_view kMarkLabel = "tool.example.com/size";
+
 // Replaces each %1 to %9.
 inline std::string Fill(std::string_view text, std::initializer_list<std::string_view> parts) {
   std::string out;
@@ -50,6 +56,15 @@ inline bool HasAnnotation(const Value& object, std::string_view name) {
 }
 
 inline bool IsByControllers(const Write& write) { return write.request.replica >= 0; }
+// Returns whether the write is that of the mutate-existing rule for kMarkLabel.
+inline bool IsMarking(const Write& write) {
+  const std::string_view mark = LabelsOf(write.after).StringAt(kMarkLabel);
+  return IsByControllers(write) && !mark.empty() &&
+         mark != LabelsOf(write.before).StringAt(kMarkLabel);
+}
+inline bool IsByGeneration(const Write& write) {
+  return IsByControllers(write) && !IsMarking(write);
+}
 // Returns whether the write concerns the namespace of the controllers' own state.
 inline bool IsInternal(const Write& write) {
   return MetadataField(write.object(), "namespace") == "portcullis";

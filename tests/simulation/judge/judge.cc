@@ -8,6 +8,7 @@ Verdict Judge(ApiServer& server, const Evidence& evidence) {
   const Timeline past(server, evidence);
   Verdict verdict;
   JudgeWrites(past, verdict);
+  JudgeLosses(past, verdict);
   JudgeRest(past, verdict);
   JudgeRequests(past, verdict);
   JudgeTiming(past, verdict);

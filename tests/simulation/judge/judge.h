@@ -35,6 +35,8 @@ Verdict Judge(ApiServer& server, const Evidence& evidence);
 class Timeline;
 // Judges each write of the controllers to a generated object or to somebody else's.
 void JudgeWrites(const Timeline& past, Verdict& verdict);
+// Judges the losses of data that take several writes.
+void JudgeLosses(const Timeline& past, Verdict& verdict);
 // Judges the synchronized objects and the reports at the end.
 void JudgeRest(const Timeline& past, Verdict& verdict);
 // Judges the rules that run once for each request.

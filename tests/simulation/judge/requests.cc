@@ -1,5 +1,6 @@
-// Judges the rules that run once for each request: generate rules without `synchronize`, and
-// mutate-existing rules, whose targets are the Deployments that trigger them.
+// Judges the rules that depend on requests. Most of them run once for each request: generate rules
+// without `synchronize`, and mutate-existing rules, which write to the Deployments that trigger
+// them, or mark Secrets.
 
 #include <algorithm>
 #include <cstdint>
@@ -8,10 +9,12 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "base/text.h"
 #include "json/json.h"
 #include "judge/judge.h"
+#include "judge/namesakes.h"
 #include "judge/timeline.h"
 
 namespace portcullis::simulation {
@@ -26,8 +29,10 @@ class RequestJudge {
     for (const Write& write : past_.log()) {
       if (IsInternal(write) || write.resource->kind.ends_with("Report")) continue;
       if (!OperationOf(write).empty()) SeeRequest(write);
+      if (OperationOf(write) == "CREATE") CheckServesCreator(write);
       if (!IsByControllers(write)) continue;
       if (write.resource->kind == "Deployment") CheckWriteOfTrigger(write);
+      if (IsMarking(write)) CheckMarking(write);
       const auto is_synchronized = [&](const Rule& rule) {
         return rule.synchronizes && IsNamedBy(write.after, rule);
       };
@@ -72,14 +77,44 @@ class RequestJudge {
            std::ranges::none_of(past_.evidence().false_reviews, is_claimed_first);
   }
 
-  void CheckHasRun(const Write& request, const std::string& key) {
-    const auto has_run = [&](const Write* write) { return write->version > request.version; };
-    if (past_.objects().contains(key) || std::ranges::any_of(past_.WritesOf(key), has_run) ||
+  void CheckHasRun(const Write& request, const std::string& key, std::uint64_t due = kForever) {
+    const auto has_run = [&](const Write* write) {
+      return write->version > request.version && write->time <= due;
+    };
+    if (!past_.At(key, due).is_null() || std::ranges::any_of(past_.WritesOf(key), has_run) ||
         past_.evidence().refuses(match::Operation::kCreate, HomeOf(request.object()),
                                  key.substr(key.rfind('/') + 1)))
       return;
     verdict_.Break("requests-run", Fill("%1 is missing after the request of %2 for %3",
                                         {key, request.request.user, request.Key()}));
+  }
+
+  // A synchronized rule that reads the requester depends on the recorded request too. Its loss must
+  // show even if the trigger is gone by the time the cluster rests.
+  void CheckServesCreator(const Write& creation) {
+    const Value& trigger = creation.after;
+    const std::uint64_t due = creation.time + kGracePeriod;
+    const auto moments = past_.Between(creation.time + 1, due);
+    for (const Wish& wish : past_.WishesAt(moments.front())) {
+      if (UidOf(wish.trigger) != UidOf(trigger) || !wish.rule->ReadsRequester() ||
+          !wish.rule->StartsOn("CREATE") || !past_.IsRequesterKnown(wish) ||
+          past_.HasTrouble(creation.time, due))
+        continue;
+      const auto still_wishes = [&](const Moment& moment) {
+        return std::ranges::any_of(past_.WishesAt(moment), [&](const Wish& then) {
+          return then.rule == wish.rule && UidOf(then.trigger) == UidOf(trigger) &&
+                 !then.outcome.IsInDoubt() && !background::IsTerminating(then.trigger);
+        });
+      };
+      if (!std::ranges::all_of(moments, still_wishes)) continue;
+      // A write for the predecessor may still have been under way.
+      const bool may_be_barred = HasPredecessorsObject(past_, trigger, creation.time) ||
+                                 HasPredecessorsObject(past_, trigger, creation.time + kFewSeconds);
+      for (const Wanted& wanted : wish.outcome.objects) {
+        if (may_be_barred && IsOutsideHome(trigger, wanted.key)) continue;
+        if (past_.At(wanted.key, creation.time).is_null()) CheckHasRun(creation, wanted.key, due);
+      }
+    }
   }
 
   void CheckHasRequest(const Write& creation) {
@@ -148,10 +183,23 @@ class RequestJudge {
     }
   }
 
+  // The requests about one trigger run in the order in which the API server has stored them.
+  void CheckMarking(const Write& write) {
+    if (FieldsOf(write.before) != FieldsOf(write.after))
+      verdict_.Break("right-content", write.Key() + " gets more than its mark from a mutation");
+    const int mark = std::stoi(std::string(LabelsOf(write.after).StringAt(kMarkLabel)));
+    if (std::exchange(marks_[write.Key()], mark) > mark &&
+        !verdict_.Count("a request runs again after trouble",
+                        past_.HasTrouble(write.time, write.time)))
+      verdict_.Break("request-order", Fill("%1 is mutated for an earlier request (write %2)",
+                                           {write.Key(), std::to_string(write.version)}));
+  }
+
   const Timeline& past_;
   Verdict& verdict_;
   std::set<std::string> requested_;  // patterns of the keys that the requests so far ask for
   std::map<std::string, unsigned> unused_requests_;  // by the trigger's UID
+  std::map<std::string, int> marks_;  // the last value of kMarkLabel, by the object's key
 };
 
 }  // namespace

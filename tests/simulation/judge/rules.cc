@@ -58,6 +58,16 @@ Value FilterOf(const Value& part, std::string_view member) {
   return filters.empty() ? Value() : MapAt(filters.front(), "resources");
 }
 
+bool HasLabels(const Value& selector, const Value& trigger) {
+  for (const auto& [key, value] : MapAt(selector, "matchLabels").as_map()) {
+    if (LabelsOf(trigger).StringAt(key.as_string()) != value.as_string()) return false;
+  }
+  // The only operator of the histories' selectors is Exists.
+  return std::ranges::all_of(doc::Items(selector, "matchExpressions"), [&](const Value& one) {
+    return LabelsOf(trigger).Find(one.StringAt("key")) != nullptr;
+  });
+}
+
 bool Selects(const Value& filter, const Value& trigger) {
   const auto allows = [&](std::string_view list, std::string_view text) {
     const auto patterns = doc::Items(filter, list);
@@ -68,14 +78,20 @@ bool Selects(const Value& filter, const Value& trigger) {
   if (filter.is_null() || !allows("kinds", trigger.StringAt("kind")) ||
       !allows("namespaces", HomeOf(trigger)) || !allows("names", MetadataField(trigger, "name")))
     return false;
-  const Value selector = MapAt(filter, "selector");
-  for (const auto& [key, value] : MapAt(selector, "matchLabels").as_map()) {
-    if (LabelsOf(trigger).StringAt(key.as_string()) != value.as_string()) return false;
+  return HasLabels(MapAt(filter, "selector"), trigger);
+}
+
+// Each exception of the histories covers all rules of one policy.
+bool HasException(const Rule& rule, const Value& trigger, const Objects& objects) {
+  constexpr std::string_view kPrefix = "policyexceptions/";
+  for (auto at = objects.lower_bound(std::string(kPrefix));
+       at != objects.end() && at->first.starts_with(kPrefix); ++at) {
+    const Value spec = MapAt(at->second, "spec");
+    if (doc::Items(spec, "exceptions").front().StringAt("policyName") == rule.policy &&
+        Selects(FilterOf(spec, "match"), trigger))
+      return true;
   }
-  // The only operator of the histories' selectors is Exists.
-  return std::ranges::all_of(doc::Items(selector, "matchExpressions"), [&](const Value& one) {
-    return LabelsOf(trigger).Find(one.StringAt("key")) != nullptr;
-  });
+  return false;
 }
 
 // Evaluates one classic rule, and adds its result to an outcome.
@@ -93,6 +109,10 @@ class PartEvaluation {
       if (std::stoi(Substitute(condition.StringAt("key"))) <= doc::IntegerAt(condition, "value"))
         return;
     }
+    RunMatched(part);
+  }
+
+  void RunMatched(const Value& part) {
     outcome_.matches = true;
     for (const Value& entry : doc::Items(part, "context")) {
       context_name_ = entry.StringAt("name");
@@ -196,16 +216,22 @@ std::string ModelAnnotation(std::string_view classic) {
   return Fill(R"("%1":"%2")", {kModelAnnotation, go::Base64Encode(classic)});
 }
 
+Value ClassicFormOf(const Value& object, ApiServer& server) {
+  const std::string_view text =
+      MapAt(object, {"metadata", "annotations"}).StringAt(kModelAnnotation);
+  return text.empty() ? object : server.Parse(*go::Base64Decode(text));
+}
+
 std::vector<Rule> RulesOf(const Value& policy, ApiServer& server) {
   const Value spec = MapAt(policy, "spec");
   Rule rule;
   rule.policy = MetadataField(policy, "name");
   rule.policy_uid = UidOf(policy);
   rule.ns = MetadataField(policy, "namespace");
+  rule.uses_server_side_apply = doc::BoolAt(spec, "useServerSideApply");
   if (policy.StringAt("kind") == "GeneratingPolicy") {
     const Value annotations = MapAt(policy, {"metadata", "annotations"});
-    const Value classic = server.Parse(*go::Base64Decode(annotations.StringAt(kModelAnnotation)));
-    for (const Value& part : doc::Items(MapAt(classic, "spec"), "rules"))
+    for (const Value& part : doc::Items(MapAt(ClassicFormOf(policy, server), "spec"), "rules"))
       rule.parts.push_back(part);
     const auto has = [&](std::string_view setting) {
       return doc::BoolAt(spec, {"evaluation", setting, "enabled"});
@@ -213,10 +239,13 @@ std::vector<Rule> RulesOf(const Value& policy, ApiServer& server) {
     rule.text = TextWithoutOrphaning(spec, "evaluation");
     rule.operations = doc::StringsAt(
         doc::Items(MapAt(spec, "matchConstraints"), "resourceRules").front(), "operations");
+    rule.object_selector = MapAt(spec, {"matchConstraints", "objectSelector"});
     rule.synchronizes = has("synchronize");
     rule.generates_existing = has("generateExisting");
     rule.orphans = has("orphanDownstreamOnPolicyDelete");
-    rule.fails_closed = annotations.StringAt("portcullis/failure-policy") == "Fail";
+    const std::string_view failure_policy = annotations.StringAt("portcullis/failure-policy");
+    rule.fails_closed = failure_policy == "Fail";
+    rule.has_default_failure_policy = failure_policy.empty();
     return {rule};
   }
   std::vector<Rule> out;
@@ -224,6 +253,8 @@ std::vector<Rule> RulesOf(const Value& policy, ApiServer& server) {
     if (part.Find("generate") == nullptr) continue;
     rule.name = part.StringAt("name");
     rule.text = TextWithoutOrphaning(part, "generate");
+    if (spec.StringAt("applyRules") == "One") rule.rivals.append_range(rule.parts);
+    for (const Value& rival : rule.rivals) rule.text += json::ToString(FilterOf(rival, "match"));
     rule.parts = {part};
     rule.operations = doc::StringsAt(FilterOf(part, "match"), "operations");
     rule.synchronizes = doc::BoolAt(part, {"generate", "synchronize"});
@@ -241,8 +272,19 @@ Outcome Evaluate(const Rule& rule, const Value& trigger, std::string_view reques
   if (HomeOf(trigger) == "portcullis" ||
       (!rule.ns.empty() && rule.ns != MetadataField(trigger, "namespace")))
     return out;
-  for (const Value& part : rule.parts) PartEvaluation(trigger, requester, objects, out).Run(part);
-  if (out.fails) out.objects.clear();
+  const bool is_excepted = HasException(rule, trigger, objects);
+  for (const Value& rival : rule.rivals) {
+    if (Selects(FilterOf(rival, "match"), trigger) && !is_excepted) return out;
+  }
+  const bool skips_conditions =
+      is_excepted && rule.name.empty() && HasLabels(rule.object_selector, trigger);
+  for (const Value& part : rule.parts) {
+    PartEvaluation evaluation(trigger, requester, objects, out);
+    skips_conditions ? evaluation.RunMatched(part) : evaluation.Run(part);
+  }
+  out.is_exempt = out.matches && is_excepted;
+  out.fails &= !out.is_exempt;
+  if (out.IsInDoubt()) out.objects.clear();
   return out;
 }
 
@@ -263,10 +305,17 @@ Fields FieldsOf(const Value& object) {
     for (const auto& [key, value] : MapAt(object, {"metadata", member}).as_map()) {
       const std::string_view name = key.as_string();
       if (!name.starts_with("generate.kyverno.io/") && !name.starts_with("portcullis/") &&
-          name != "app.kubernetes.io/managed-by")
+          !name.starts_with(kToolPrefix) && name != "app.kubernetes.io/managed-by" &&
+          name != "deployment.kubernetes.io/revision")
         out[Fill("/%1/%2", {member, name})] = value.as_string();
     }
   }
+  return out;
+}
+
+Fields FieldsFor(const Rule& rule, const Value& object) {
+  Fields out = FieldsOf(object);
+  if (rule.uses_server_side_apply) out.erase(Fill("/annotations/%1", {kLastApplied}));
   return out;
 }
 

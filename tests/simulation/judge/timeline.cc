@@ -68,7 +68,7 @@ Timeline::Timeline(ApiServer& server, const Evidence& evidence)
       for (Rule& rule : RulesOf(write.after, server))
         next.rules.push_back(&rules_.emplace_back(std::move(rule)));
     } else if (!write.after.is_null() && PolicyOf(write.after).empty()) {
-      next.objects[write.Key()] = write.after;
+      next.objects[write.Key()] = ClassicFormOf(write.after, server);
     }
     moments_.push_back(std::move(next));
   }
@@ -94,6 +94,12 @@ const std::vector<Wish>& Timeline::WishesAt(const Moment& moment) const {
   return out;
 }
 
+bool Timeline::IsWantedFor(const Value& trigger, const Value& object, const Moment& moment) const {
+  return std::ranges::any_of(WishesAt(moment), [&](const Wish& wish) {
+    return UidOf(wish.trigger) == UidOf(trigger) && wish.Find(object) != nullptr;
+  });
+}
+
 const Writes& Timeline::LifeOf(const std::string& uid) const { return WritesOf(uid); }
 
 const Writes& Timeline::WritesOf(const std::string& key) const {
@@ -115,6 +121,17 @@ Value Timeline::TriggerOf(const Value& object) const {
   return life.empty() ? Value() : life.front()->after;
 }
 
+const Write* Timeline::EndOf(const Value& object) const {
+  const Writes& life = LifeOf(UidOf(object));
+  return life.empty() || !life.back()->after.is_null() ? nullptr : life.back();
+}
+
+std::span<const Write* const> Timeline::WritesUpTo(const Value& object) const {
+  const Writes& life = LifeOf(UidOf(object));
+  return {life.begin(), std::ranges::upper_bound(life, background::CreationOf(object).version, {},
+                                                 &Write::version)};
+}
+
 const Write* Timeline::RequestFor(const Rule& rule, const Value& trigger) const {
   for (const Write* write : LifeOf(UidOf(trigger))) {
     if (Evaluate(rule, write->object(), "", {}).matches) return write;
@@ -125,6 +142,11 @@ const Write* Timeline::RequestFor(const Rule& rule, const Value& trigger) const 
 bool Timeline::IsRequesterKnown(const Wish& wish) const {
   if (!wish.rule->ReadsRequester()) return true;
   const Write& request = *RequestFor(*wish.rule, wish.trigger);
+  // By default, a GeneratingPolicy that reads the requester rejects the creation of a Namespace or
+  // a custom resource that it cannot record.
+  const bool needs_creator =
+      request.before.is_null() && !evidence_.predicts_kyverno &&
+      (request.resource->kind == "Namespace" || request.resource->group == "example.com");
   const auto has_recorded = [&](const Rule* rule) {
     // A request that still waits passes from a removed rule only to one with the same `match`.
     if (rule->name.empty() != wish.rule->name.empty() &&
@@ -132,7 +154,8 @@ bool Timeline::IsRequesterKnown(const Wish& wish) const {
       return false;
     return rule->ReadsRequester() && rule->StartsOn(OperationOf(request)) &&
            RequestFor(*rule, wish.trigger) == &request &&
-           (rule->fails_closed || !HasTrouble(request.time, request.time));
+           (rule->fails_closed || (rule->has_default_failure_policy && needs_creator) ||
+            !HasTrouble(request.time, request.time));
   };
   return request.time >= evidence_.first_start &&
          std::ranges::all_of(Between(request.time, request.time), [&](const Moment& moment) {
@@ -148,6 +171,11 @@ bool Timeline::HasTrouble(std::uint64_t from, std::uint64_t to,
     return trouble.kind == kind.value_or(trouble.kind) && trouble.from <= to &&
            trouble.to >= std::max(from, kAftermath) - kAftermath;
   });
+}
+
+bool Timeline::MayChangeLeader(std::uint64_t from, std::uint64_t to) const {
+  return HasTrouble(from, to, Trouble::Kind::kOutage) ||
+         HasTrouble(from, to, Trouble::Kind::kBadCalls);
 }
 
 bool Timeline::ForgetsHistory(std::uint64_t from, std::uint64_t to) const {

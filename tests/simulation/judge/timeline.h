@@ -19,6 +19,12 @@
 
 namespace portcullis::simulation {
 
+// What "a few seconds" means in a calm cluster.
+inline constexpr std::uint64_t kFewSeconds = 3000;
+
+// The answer to a question that can depend on what the controllers have had the time to see.
+enum class Certainty : std::uint8_t { kNo, kPerhaps, kYes };
+
 // What one rule gives for one trigger that it matches.
 struct Wish {
   const Rule* rule = nullptr;
@@ -68,12 +74,18 @@ class Timeline {
   std::span<const Moment> Between(std::uint64_t from, std::uint64_t to) const;
   // Returns the wishes of the rules with `synchronize`.
   const std::vector<Wish>& WishesAt(const Moment& moment) const;
+  // Returns whether any of them wants the object for this trigger.
+  bool IsWantedFor(const Value& trigger, const Value& object, const Moment& moment) const;
 
   // Returns the writes of the object with this UID, which are none for an unknown UID.
   const Writes& LifeOf(const std::string& uid) const;
   // Returns the writes of all objects that have had this key.
   const Writes& WritesOf(const std::string& key) const;
   const Write& CreationOf(const Value& object) const { return *LifeOf(UidOf(object)).front(); }
+  // Returns the write that has removed the object, or null.
+  const Write* EndOf(const Value& object) const;
+  // Returns the writes that have led to this version of the object.
+  std::span<const Write* const> WritesUpTo(const Value& object) const;
   // Returns the object as it was at that time, or null.
   Value At(const std::string& key, std::uint64_t time) const;
   // Returns the trigger in the object's labels as it was created, or null.
@@ -86,6 +98,7 @@ class Timeline {
   // Returns whether trouble of this kind, or of any kind, can have had an effect in this time.
   bool HasTrouble(std::uint64_t from, std::uint64_t to,
                   std::optional<Trouble::Kind> kind = std::nullopt) const;
+  bool MayChangeLeader(std::uint64_t from, std::uint64_t to) const;
   // Returns whether the API server has forgotten its history of changes in this time.
   bool ForgetsHistory(std::uint64_t from, std::uint64_t to) const;
 

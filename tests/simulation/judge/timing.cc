@@ -6,8 +6,8 @@
 #include <span>
 #include <string>
 
-#include "judge/contract.h"
 #include "judge/judge.h"
+#include "judge/timeline.h"
 
 namespace portcullis::simulation {
 namespace {
