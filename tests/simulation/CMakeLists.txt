@@ -13,8 +13,8 @@ target_link_libraries(simulation_judge PRIVATE pc_background pc_warnings pc_test
 
 add_library(simulation STATIC)
 pc_join(simulation api_server.cc cluster.cc controller_manager.cc managed_fields.cc seeded_scheduler.cc history.cc
-        caller_history.cc change_history.cc member_history.cc namespace_history.cc project_history.cc share_history.cc
-        team_history.cc tenant_history.cc)
+        caller_history.cc change_history.cc member_history.cc namespace_history.cc operator_history.cc
+        operator_policies.cc project_history.cc share_history.cc team_history.cc tenant_history.cc)
 target_link_libraries(simulation PUBLIC simulation_judge pc_background PRIVATE pc_warnings pc_test_warnings)
 target_link_options(simulation INTERFACE ${simulated})
 
@@ -32,13 +32,14 @@ add_test(NAME member_simulation COMMAND controller_simulator --members $<IF:$<CO
 add_test(NAME namespace_simulation COMMAND controller_simulator --namespaces $<IF:$<CONFIG:Release>,30,2>)
 add_test(NAME share_simulation COMMAND controller_simulator --shares $<IF:$<CONFIG:Release>,100,3>)
 add_test(NAME project_simulation COMMAND controller_simulator --projects $<IF:$<CONFIG:Release>,100,3>)
+add_test(NAME operator_simulation COMMAND controller_simulator --operators $<IF:$<CONFIG:Release>,100,3>)
 add_test(NAME simulated_api_server COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/contract.py $<TARGET_FILE:controller_simulator>)
 
 add_executable(promise_examples promise_examples.cc)
 pc_join(promise_examples promise_cluster.cc promise_policy.cc busy_examples.cc change_examples.cc clock_examples.cc
         deletion_examples.cc edit_examples.cc event_examples.cc failure_examples.cc following_examples.cc hold_examples.cc
-        journal_examples.cc large_request_examples.cc mutation_examples.cc order_examples.cc ownership_examples.cc
-        recording_examples.cc requester_examples.cc return_examples.cc share_examples.cc value_examples.cc)
+        journal_examples.cc large_request_examples.cc mutation_examples.cc operator_examples.cc order_examples.cc
+        ownership_examples.cc recording_examples.cc requester_examples.cc return_examples.cc share_examples.cc value_examples.cc)
 target_link_libraries(promise_examples PRIVATE simulation pc_warnings pc_test_warnings)
 add_test(NAME promise_examples COMMAND promise_examples WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 

@@ -74,6 +74,17 @@ void ServeBindingsAndClaims(ApiServer& server) {
                       .namespaced = true});
 }
 
+void ServeExceptions(ApiServer& server, bool is_cel) {
+  const background::ApiResource resource{.group = is_cel ? "policies.kyverno.io" : "kyverno.io",
+                                         .version = is_cel ? "v1" : "v2",
+                                         .plural = "policyexceptions",
+                                         .kind = "PolicyException",
+                                         .namespaced = true};
+  server.AddResource(resource);
+  server.Load(server.Parse(R"({"kind":"CustomResourceDefinition","metadata":{"name":")" +
+                           resource.name() + R"(","uid":"exceptions","resourceVersion":"1"}})"));
+}
+
 void PrepareTeams(Cluster& cluster) {
   ServeBindingsAndClaims(cluster.server());
   for (const char* ns : {"team-0", "team-1"})

@@ -32,6 +32,9 @@ namespace portcullis::simulation {
 inline constexpr std::string_view kRivalPolicy = "rival";
 
 void ServeBindingsAndClaims(ApiServer& server);
+// Lets the API server serve PolicyExceptions. It tells resources apart by their kind, so it can
+// serve only the classic or the CEL ones.
+void ServeExceptions(ApiServer& server, bool is_cel);
 // Creates the two namespaces, and lets the API server serve RoleBindings and claims.
 void PrepareTeams(Cluster& cluster);
 // Returns the JSON members of a RoleBinding for the user, apart from its type and metadata.

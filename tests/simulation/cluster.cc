@@ -25,6 +25,7 @@ using Kind = Trouble::Kind;
 constexpr const char* kSwitchesKey = "leases/portcullis/portcullis";
 constexpr const char* kLeaderKey = "leases/portcullis/portcullis-controllers";
 constexpr std::uint64_t kWebhookTimeout = 10'000;
+constexpr std::uint64_t kLongestValidation = 2000;
 
 bool IsPolicy(const Value& object) {
   const std::string_view kind = object.StringAt("kind");
@@ -156,6 +157,14 @@ Response Cluster::Patch(const std::string& key, const std::string& json, const s
   const Value object = server_.Find(key);
   return object.is_null() ? Response{404}
                           : Send({"PATCH", server_.PathOf(object) + suffix, json, user});
+}
+
+Response Cluster::ServerSideApply(const std::string& key, const std::string& json,
+                                  const std::string& user) {
+  const Value object = server_.Find(key);
+  if (object.is_null()) return {404};
+  return Send({"PATCH", server_.PathOf(object) + "?force=true&fieldManager=" + user, json, user,
+               kApplyPatch});
 }
 
 Response Cluster::Delete(const std::string& key, const std::string& options,
@@ -435,6 +444,8 @@ bool Cluster::Admit(const match::AdmissionRequest& request) {
   if (see_) see_(request, /*is_answered=*/true);
   if (request.operation == match::Operation::kUpdate) WaitForOtherWebhook(request.object);
   const std::string_view user = request.user_info.StringAt("username");
+  if (settings_.slow_validation && user.starts_with("user-"))
+    scheduler_.Block([] { return false; }, admission_dice_.Below(kLongestValidation));
   const bool is_refused = user == kControllersUser && refuses_ && refuses_(request);
   if (is_refused) Note(Kind::kDelay, now());
   return user != kRejectedUser && !is_refused;

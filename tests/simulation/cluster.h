@@ -36,6 +36,9 @@ struct Settings {
   bool cleans_up = false;  // the TTL controller runs
   // The percentage of new objects whose timestamps show an admission of up to 60 seconds.
   unsigned slow_creations = 0;
+  // Another validating webhook takes up to two seconds for each request of a user whose name starts
+  // with "user-".
+  bool slow_validation = false;
 };
 
 // Returns the value of Settings::slow_creations for a seed. Every second seed has none.
@@ -79,6 +82,9 @@ class Cluster {
   // `key` is as Write::Key. An object that does not exist gives the status 404.
   Response Patch(const std::string& key, const std::string& json, const std::string& suffix = {},
                  const std::string& user = "ann");
+  // Applies the members in `json` by force. `user` is also the field manager.
+  Response ServerSideApply(const std::string& key, const std::string& json,
+                           const std::string& user);
   Response Delete(const std::string& key, const std::string& options = {},
                   const std::string& user = "ann");
   void Complete(const std::function<void()>& task) { scheduler_.Complete(task); }

@@ -79,6 +79,7 @@ void RunHoldExamples();
 void RunJournalExamples();
 void RunLargeRequestExamples();
 void RunMutationExamples();
+void RunOperatorExamples();
 void RunOrderExamples();
 void RunOwnershipExamples();
 void RunRecordingExamples();

@@ -193,6 +193,7 @@ std::string Setup::Describe() const {
            {"audit", audit},
            {"copied-managed-fields", copies_managed_fields},
            {"slow-admission", settings.slow_creations != 0},
+           {"slow-validation", settings.slow_validation},
            {"--kyverno-compat", settings.kyverno_compat},
            {"excluded-user", settings.excludes_user}}) {
     if (is_on) out += Fill(" %1", {name});
@@ -237,6 +238,7 @@ History History::Draw(std::uint64_t seed) {
                                  "clone", "clone", "budget",   "owner"};
   constexpr int kSteps = 40;
   const int later_steps = setup.settings.kyverno_compat && dice.Chance(30) ? 15 : 0;
+  setup.settings.slow_validation = seed % 5 < 2;
   for (int i = 0; i < kSteps + later_steps; ++i) {
     const bool is_opening = i < 2;
     (i < kSteps ? out.steps : out.later_steps)
@@ -253,7 +255,7 @@ History History::WithoutRaces() const {
   out.setup.settings.excludes_user = out.setup.tenant = out.setup.audit = false;
   out.setup.mirror = Form::kAbsent;
   out.setup.settings.slow_creations = 0;
-  out.setup.copies_managed_fields = false;
+  out.setup.settings.slow_validation = out.setup.copies_managed_fields = false;
   std::erase_if(out.steps, [](const Step& step) {
     return step.action >= kCreateJob || step.action == kReplace || step.action == kRenamePolicy ||
            step.action == kToggleSetting;

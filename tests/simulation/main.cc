@@ -25,7 +25,7 @@ namespace {
 
 constexpr const char* kUsage =
     "usage: controller_simulator [--teams | --changes | --tenants | --callers | --members |\n"
-    "                             --namespaces | --shares | --projects]\n"
+    "                             --namespaces | --shares | --projects | --operators]\n"
     "                            [--verbose] [--no-shrink] [--traces] COUNT [FIRST_SEED]\n"
     "       controller_simulator --transcript SEED\n"
     "       controller_simulator --serve\n";
@@ -158,6 +158,11 @@ void PrintSteps(const ProjectHistory& history) {
   for (const ProjectStep& step : history.steps) std::printf("  %s\n", step.Describe().c_str());
 }
 
+void PrintSteps(const OperatorHistory& history) {
+  std::printf("  setup: %s\n", history.DescribeSetup().c_str());
+  for (const OperatorStep& step : history.steps) std::printf("  %s\n", step.Describe().c_str());
+}
+
 void PrintHistory(const auto& history, const Run& run) {
   PrintSteps(history);
   std::printf("  writes, by version and by milliseconds since the start:\n%s", run.writes.c_str());
@@ -178,6 +183,7 @@ int Main(std::vector<std::string> words) {
   const bool has_namespaces = std::erase(words, "--namespaces") != 0;
   const bool has_shares = std::erase(words, "--shares") != 0;
   const bool has_projects = std::erase(words, "--projects") != 0;
+  const bool has_operators = std::erase(words, "--operators") != 0;
   const bool is_transcript = std::erase(words, "--transcript") != 0;
   std::vector<std::uint64_t> numbers;
   for (const std::string& word : words) {
@@ -236,6 +242,8 @@ int Main(std::vector<std::string> words) {
       play(ShareHistory::Draw(seed), seed);
     } else if (has_projects) {
       play(ProjectHistory::Draw(seed), seed);
+    } else if (has_operators) {
+      play(OperatorHistory::Draw(seed), seed);
     } else if (has_teams) {
       play(TeamHistory::Draw(seed), seed);
     } else {

@@ -1,5 +1,7 @@
 #include "play.h"
 
+#include <array>
+#include <chrono>
 #include <cstddef>
 #include <functional>
 
@@ -69,10 +71,22 @@ Run Finish(Cluster& cluster, Evidence evidence = {}) {
 
 Settings SettingsFor(std::uint64_t seed) { return {.slow_creations = SlowCreationsOf(seed)}; }
 
+// In one seed of three, each replica's wall clock is wrong by an amount of its own.
+void SkewClocks(Cluster& cluster, std::uint64_t seed) {
+  using namespace std::chrono_literals;
+  constexpr std::array<std::chrono::milliseconds, 9> kOffsets = {0ms, 300ms, -300ms, 3s, -3s,
+                                                                 45s, -45s,  1h,     -1h};
+  if (seed % 3 != 0) return;
+  Dice dice(seed);
+  for (int replica = 0; replica < Cluster::kReplicas; ++replica)
+    cluster.SetClockOffset(replica, kOffsets[dice.Below(kOffsets.size())]);
+}
+
 }  // namespace
 
 Run Play(const History& history, std::uint64_t seed, telemetry::Log& log) {
   Cluster cluster(seed, history.setup.settings, log);
+  SkewClocks(cluster, seed);
   Actor actor(cluster, history.setup);
   cluster.StartReplicas();
   cluster.RunFor(kUntilLeading);
@@ -88,6 +102,7 @@ Run Play(const History& history, std::uint64_t seed, telemetry::Log& log) {
 
 Run Play(const TeamHistory& history, std::uint64_t seed, telemetry::Log& log) {
   Cluster cluster(seed, SettingsFor(seed), log);
+  SkewClocks(cluster, seed);
   TeamActor actor(cluster);
   cluster.StartReplicas();
   cluster.RunFor(kUntilLeading);
@@ -97,6 +112,7 @@ Run Play(const TeamHistory& history, std::uint64_t seed, telemetry::Log& log) {
 
 Run Play(const ChangeHistory& history, std::uint64_t seed, telemetry::Log& log) {
   Cluster cluster(seed, history.settings, log);
+  SkewClocks(cluster, seed);
   ChangeActor actor(cluster, history);
   for (const ChangeStep& step : history.steps) actor.Play(step);
   if (seed % 4 < 2) return Finish(cluster);
@@ -119,6 +135,7 @@ Run Play(const ChangeHistory& history, std::uint64_t seed, telemetry::Log& log) 
 
 Run Play(const TenantHistory& history, std::uint64_t seed, telemetry::Log& log) {
   Cluster cluster(seed, history.settings, log);
+  SkewClocks(cluster, seed);
   TenantActor actor(cluster, history);
   for (const TenantStep& step : history.steps) actor.Play(step);
   return Finish(cluster);
@@ -126,6 +143,7 @@ Run Play(const TenantHistory& history, std::uint64_t seed, telemetry::Log& log) 
 
 Run Play(const CallerHistory& history, std::uint64_t seed, telemetry::Log& log) {
   Cluster cluster(seed, SettingsFor(seed), log);
+  SkewClocks(cluster, seed);
   CallerActor actor(cluster, history);
   for (const CallerStep& step : history.steps) actor.Play(step);
   return Finish(cluster, {.false_reviews = actor.posted()});
@@ -133,12 +151,14 @@ Run Play(const CallerHistory& history, std::uint64_t seed, telemetry::Log& log) 
 
 Run Play(const MemberHistory& history, std::uint64_t seed, telemetry::Log& log) {
   Cluster cluster(seed, SettingsFor(seed), log);
+  SkewClocks(cluster, seed);
   PlayMembers(cluster, history);
   return Finish(cluster);
 }
 
 Run Play(const NamespaceHistory& history, std::uint64_t seed, telemetry::Log& log) {
   Cluster cluster(seed, SettingsFor(seed), log);
+  SkewClocks(cluster, seed);
   NamespaceActor actor(cluster, history);
   for (const NamespaceStep& step : history.steps) actor.Play(step);
   return Finish(cluster, {.urgent_writes = actor.urgent_writes()});
@@ -146,6 +166,7 @@ Run Play(const NamespaceHistory& history, std::uint64_t seed, telemetry::Log& lo
 
 Run Play(const ShareHistory& history, std::uint64_t seed, telemetry::Log& log) {
   Cluster cluster(seed, history.settings, log);
+  SkewClocks(cluster, seed);
   ShareActor actor(cluster, history);
   for (const ShareStep& step : history.steps) actor.Play(step);
   return Finish(cluster);
@@ -153,8 +174,18 @@ Run Play(const ShareHistory& history, std::uint64_t seed, telemetry::Log& log) {
 
 Run Play(const ProjectHistory& history, std::uint64_t seed, telemetry::Log& log) {
   Cluster cluster(seed, SettingsFor(seed), log);
+  SkewClocks(cluster, seed);
   ProjectActor actor(cluster, history);
   for (const ProjectStep& step : history.steps) actor.Play(step);
+  return Finish(cluster);
+}
+
+Run Play(const OperatorHistory& history, std::uint64_t seed, telemetry::Log& log) {
+  Cluster cluster(seed, history.settings, log);
+  SkewClocks(cluster, seed);
+  OperatorActor actor(cluster, history);
+  for (const OperatorStep& step : history.steps) actor.Play(step);
+  actor.RemoveFinalizers();
   return Finish(cluster);
 }
 

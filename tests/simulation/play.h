@@ -12,6 +12,7 @@
 #include "judge/judge.h"
 #include "member_history.h"
 #include "namespace_history.h"
+#include "operator_history.h"
 #include "project_history.h"
 #include "share_history.h"
 #include "team_history.h"
@@ -36,6 +37,7 @@ Run Play(const MemberHistory& history, std::uint64_t seed, telemetry::Log& log);
 Run Play(const NamespaceHistory& history, std::uint64_t seed, telemetry::Log& log);
 Run Play(const ShareHistory& history, std::uint64_t seed, telemetry::Log& log);
 Run Play(const ProjectHistory& history, std::uint64_t seed, telemetry::Log& log);
+Run Play(const OperatorHistory& history, std::uint64_t seed, telemetry::Log& log);
 
 }  // namespace portcullis::simulation
 

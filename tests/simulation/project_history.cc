@@ -48,16 +48,6 @@ std::vector<ProjectPart> PartsOfProjectPolicy(std::string_view policy, unsigned 
   return {{"RoleBinding", "owner" + project, "{{request.userInfo.username}}"}};
 }
 
-// Returns the CEL expression for a text with classic variables.
-std::string CelOfText(std::string_view text) {
-  const std::size_t begin = text.find("{{");
-  if (begin == std::string_view::npos) return Fill("'%1'", {text});
-  const std::size_t end = text.find("}}");
-  std::string_view variable = text.substr(begin + 2, end - begin - 2);
-  if (variable.starts_with("request.object")) variable.remove_prefix(variable.find('.') + 1);
-  return Fill("'%1' + %2 + %3", {text.substr(0, begin), variable, CelOfText(text.substr(end + 2))});
-}
-
 std::string CelOfProjectPart(const ProjectPart& part) {
   const std::string value = CelOfText(part.value);
   const std::string object =
@@ -92,6 +82,15 @@ std::string RuleOfProjectPart(const ProjectPart& part, std::string_view settings
 }
 
 }  // namespace
+
+std::string CelOfText(std::string_view text) {
+  const std::size_t begin = text.find("{{");
+  if (begin == std::string_view::npos) return Fill("'%1'", {text});
+  const std::size_t end = text.find("}}");
+  std::string_view variable = text.substr(begin + 2, end - begin - 2);
+  if (variable.starts_with("request.object")) variable.remove_prefix(variable.find('.') + 1);
+  return Fill("'%1' + %2 + %3", {text.substr(0, begin), variable, CelOfText(text.substr(end + 2))});
+}
 
 std::string ProjectStep::Describe() const {
   constexpr std::array kNames = {"toggle-project", "replace-project", "toggle-plan",

@@ -63,6 +63,9 @@ struct ProjectHistory {
 // Installs the CRDs of Project and Database, and creates the namespace `store`.
 void PrepareProjects(Cluster& cluster);
 
+// Returns the CEL expression for a text with classic variables.
+std::string CelOfText(std::string_view text);
+
 class ProjectActor {
  public:
   // Starts the replicas, and creates the policies and two Projects. Both arguments are borrowed.

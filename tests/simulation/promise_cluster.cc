@@ -6,6 +6,7 @@
 
 #include "background/triggers/journal/journal.h"
 #include "base/join.h"
+#include "change_history.h"
 #include "go/encoding.h"
 #include "json/json.h"
 #include "patch/json_patch.h"
@@ -19,16 +20,10 @@ bool HasKindOrName(const Value& object, std::string_view text) {
 
 // Serves the resources that the API server lacks, with a CRD for those that are not built in.
 void ServeExampleResources(ApiServer& server, const PolicyKind& kind) {
-  std::vector<background::ApiResource> resources = ExampleResources();
-  // The API server tells resources apart by their kind, so it can serve only one PolicyException.
-  resources.push_back({.group = kind.is_cel ? "policies.kyverno.io" : "kyverno.io",
-                       .version = kind.is_cel ? "v1" : "v2",
-                       .plural = "policyexceptions",
-                       .kind = "PolicyException",
-                       .namespaced = true});
+  ServeExceptions(server, kind.is_cel);
   const std::string served = json::ToString(server.Handle({"GET", "/api"}).object) +
                              json::ToString(server.Handle({"GET", "/apis"}).object);
-  for (const background::ApiResource& resource : resources) {
+  for (const background::ApiResource& resource : ExampleResources()) {
     if (served.find(Fill(R"("resource":"%1")", {resource.plural})) != std::string::npos) continue;
     server.AddResource(resource);
     if (resource.group == "example.com" || resource.group.ends_with("kyverno.io"))

@@ -16,11 +16,11 @@ int main(int argc, char** argv) {
   }
   std::setvbuf(stdout, nullptr, _IOLBF, 0);
   for (const auto run :
-       {RunFollowingExamples, RunShareExamples, RunChangeExamples, RunDeletionExamples,
-        RunEditExamples, RunFailureExamples, RunOwnershipExamples, RunValueExamples,
-        RunRequesterExamples, RunHoldExamples, RunEventExamples, RunMutationExamples,
-        RunOrderExamples, RunRecordingExamples, RunJournalExamples, RunLargeRequestExamples,
-        RunBusyExamples, RunClockExamples, RunReturnExamples})
+       {RunFollowingExamples, RunShareExamples,     RunChangeExamples,    RunDeletionExamples,
+        RunEditExamples,      RunFailureExamples,   RunOwnershipExamples, RunValueExamples,
+        RunRequesterExamples, RunHoldExamples,      RunEventExamples,     RunMutationExamples,
+        RunOrderExamples,     RunRecordingExamples, RunJournalExamples,   RunLargeRequestExamples,
+        RunBusyExamples,      RunClockExamples,     RunReturnExamples,    RunOperatorExamples})
     run();
   std::printf("%d passed, %d failed\n", Results().passed, Results().failed);
   return Results().failed == 0 && Results().passed != 0 ? 0 : 1;
