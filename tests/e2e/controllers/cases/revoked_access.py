@@ -169,7 +169,7 @@ def test_a_binding_gets_its_new_role_despite_a_crash(site, ns):
     check("a binding stays if admission would give it the same role again", uid_of(site, binding_of("a", ns)) == last)
 
 
-def test_opting_out_keeps_content_but_no_access(site, ns):
+def test_opting_out_keeps_content_but_no_binding(site, ns):
     selected = {"selector": {"matchLabels": {"on": "yes"}}}
     site.put(*BINDINGS, thing("Secret", "source", ns, stringData=V1))
     replica = start(site)
@@ -209,14 +209,15 @@ def test_opting_out_keeps_content_but_no_access(site, ns):
     site.patch(account("a", ns), account("a", ns, on="no"))
     apply("a")
     pause(site, replica, position="on")
-    becomes("only the team's own content stays", lambda: left("a"), ["data-a"])
+    becomes("only the team's own content stays", lambda: left("a"), ["data-a", "clone-a"])
     settle(replica)
     stop(replica)
     apply("b")
     site.remove(account("b", ns))
     replica.start()
-    becomes("also when a new leader finds the trigger deleted", lambda: left("b"), ["data-b"])
-    becomes("both are listed", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/data-{name}" for name in "ab"])
+    becomes("also when a new leader finds the trigger deleted", lambda: left("b"), ["data-b", "clone-b"])
+    kept = [f"{prefix}-{name}" for prefix in (f"ConfigMap {ns}/data", f"Secret {ns}/clone") for name in "ab"]
+    becomes("all are listed", lambda: backlog(site, "unclaimed"), kept)
 
 
 def test_neither_a_finalizer_nor_a_tenant_keeps_access(site, ns):
