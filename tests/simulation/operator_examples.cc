@@ -10,8 +10,9 @@ namespace portcullis::simulation {
 namespace {
 
 // Without a pause, the rule draws a new password before the tool writes the saved one over it.
+// With `loses_label`, the trigger stops matching before it can take the restored password over.
 void APasswordThatIsRestoredOverANewOneStays(PromiseCluster& c, bool is_namespace,
-                                             bool keeps_managed_fields) {
+                                             bool keeps_managed_fields, bool loses_label) {
   const Trigger trigger{.kind = is_namespace ? "Namespace" : "Team", .ns = ""};
   c.Apply({.objects = {kPassword, kBinding}, .triggers = {trigger.kind}});
   c.Add(trigger);
@@ -23,7 +24,12 @@ void APasswordThatIsRestoredOverANewOneStays(PromiseCluster& c, bool is_namespac
   c.Rest();
   c.Add(trigger);
   Expect(c.ValueOf(kPassword.Key()) != password);
-  c.Edit(kPassword.Key(), json::ToString(saved), "velero");
+  c.Patch(kPassword.Key(), json::ToString(saved), {}, "velero");
+  if (loses_label) {
+    c.Edit(trigger.Key(), R"({"metadata":{"labels":{"on":"no"}}})");
+    c.Rest();
+    c.Edit(trigger.Key(), R"({"metadata":{"labels":{"on":"yes"}}})");
+  }
   c.Rest();
   Expect(c.ValueOf(kPassword.Key()) == password && c.Has(kBinding.Key()));
   Expect(TriggerUidOf(c.Find(kPassword.Key())) == c.Uid(trigger.Key()));
@@ -47,9 +53,11 @@ void ADeploymentIsUnchangedInSpiteOfItsRevision(PromiseCluster& c) {
 
 void RunOperatorExamples() {
   for (const bool is_namespace : {false, true}) {
-    for (const bool keeps_managed_fields : {false, true})
-      Try<APasswordThatIsRestoredOverANewOneStays>(ClusterWide(), is_namespace,
-                                                   keeps_managed_fields);
+    for (const bool keeps_managed_fields : {false, true}) {
+      for (const bool loses_label : {false, true})
+        Try<APasswordThatIsRestoredOverANewOneStays>(ClusterWide(), is_namespace,
+                                                     keeps_managed_fields, loses_label);
+    }
   }
   Try<ADeploymentIsUnchangedInSpiteOfItsRevision>(ClusterWide());
 }

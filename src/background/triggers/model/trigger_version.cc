@@ -19,7 +19,12 @@ TriggerVersion TriggerVersion::Of(const doc::Value& trigger) {
   return {.metadata = HashOf(MapAt(content, "metadata")),
           .content = HashOf(doc::WithoutEntry(arena, content, "metadata")),
           .generation = IntegerAt(trigger, {"metadata", "generation"}),
-          .created = CreationOf(trigger).seconds};
+          .created = CreationOf(trigger).seconds,
+          .uid = HashOf(doc::Value::String(MetadataField(trigger, "uid")))};
+}
+
+bool TriggerVersion::HasUid(std::string_view text) const {
+  return uid == HashOf(doc::Value::String(text));
 }
 
 }  // namespace portcullis::background

@@ -5,6 +5,7 @@
 // somebody has edited it, or has created it again unchanged. The functions are pure.
 
 #include <cstdint>
+#include <string_view>
 
 #include "doc/value.h"
 
@@ -19,9 +20,12 @@ struct TriggerVersion {
   std::int64_t generation = 0;
   // The creationTimestamp, in Unix seconds.
   std::int64_t created = 0;
+  // The digest of the UID.
+  std::uint64_t uid = 0;
 
   static TriggerVersion Of(const doc::Value& trigger);
 
+  bool HasUid(std::string_view text) const;
   bool IsLike(const TriggerVersion& other) const {
     return metadata == other.metadata && content == other.content;
   }

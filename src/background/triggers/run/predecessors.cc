@@ -26,18 +26,15 @@ base::Result<bool> WasReinstalledSince(ClusterClient& client, const ApiResource&
   return crd.exists && crd.created > seconds;
 }
 
-// Returns true if a backup tool has written an earlier trigger's object over the one that a rule
-// had just generated for this trigger. Such an object is no older than the trigger, and no rule has
-// given it the UID in its labels since its creation.
-bool WasRestoredOver(const Value& live, const Value& trigger) {
-  if (CreationOf(live).seconds < CreationOf(trigger).seconds) return false;
+// Returns true if a rule has given the object the trigger's UID in its labels since its creation.
+bool HasTriggerLabelOfRule(const Value& live) {
   base::Arena arena;
   doc::ListBuilder owners_of_uid;
   for (const Value& entry : doc::Items(MapAt(live, "metadata"), "managedFields")) {
     const Value labels = MapAt(entry, {"fieldsV1", "f:metadata", "f:labels"});
     if (labels.Find("f:generate.kyverno.io/trigger-uid") != nullptr) owners_of_uid.Add(entry);
   }
-  return !MayBeOriginal(WithMetadata(live, "managedFields", owners_of_uid.Build(arena), arena));
+  return MayBeOriginal(WithMetadata(live, "managedFields", owners_of_uid.Build(arena), arena));
 }
 
 // Returns true if the trigger equals the deleted one for which a rule last wanted `live`, and was
@@ -64,11 +61,15 @@ base::Result<Predecessor> Predecessors::HaveLeft(const ObjectRef& ref, const Val
   // Nothing outlasts its Namespace, so an object inside a new Namespace is no predecessor's. It was
   // restored, like an object whose metadata is older than the slowest admission allows.
   const bool is_inside = !ref.ns.empty() && ref.ns == HomeOf(trigger);
+  const bool is_known_original = note.is_original() && !WasRestoredOver(live, note);
   if (is_inside || !IsPossession(ref, live) ||
       GenerateLabel(live, "trigger-uid") == MetadataField(object, "uid") ||
-      (!note.is_original() && !MayBeOriginal(live)) || WasRestoredOver(live, object))
+      (!is_known_original && !MayBeOriginal(live)))
     return Predecessor::kNo;
   const std::int64_t created = CreationOf(live).seconds;
+  // A backup tool has written the saved object over the one that a rule had made for this trigger.
+  if (created >= CreationOf(object).seconds && !HasTriggerLabelOfRule(live))
+    return Predecessor::kNo;
   const std::string key = TriggerKeyOf(catalog, ref, live);
   const bool has_same_name = key == TriggerKeyOf(trigger);
   // If the holder's name is unknown, a trigger that is older than the object has existed beside the
@@ -100,6 +101,11 @@ base::Result<std::vector<ObjectRef>> Predecessors::LeftObjects() const {
     if (answer != Predecessor::kNo) out.push_back(std::move(left.object));
   }
   return out;
+}
+
+bool WasRestoredOver(const Value& live, const ObjectNote& note) {
+  return note.is_confirmed && !note.trigger.HasUid(GenerateLabel(live, "trigger-uid")) &&
+         !HasTriggerLabelOfRule(live);
 }
 
 base::Result<bool> HasLostNamespace(ClusterClient& client, const Value& live, std::int64_t since) {
