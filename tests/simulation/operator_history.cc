@@ -311,7 +311,9 @@ void OperatorActor::Apply(const OperatorStep& step) {
     cluster_.RunFor(kUntilNoticed);
     cluster_.Patch(step.TriggerKey(), R"({"metadata":{"labels":{"plan":null}}})");
   }
-  if (step.action == kApplyLabel || (step.action == kOptOutAndApply && step.choice % 3 == 0)) {
+  // A Namespace has no content but its labels.
+  if (step.action == kApplyLabel || kind == "Namespace" ||
+      (step.action == kOptOutAndApply && step.choice % 3 == 0)) {
     cluster_.ServerSideApply(
         key, Fill(R"({"metadata":{"labels":{"%1backup":"%2"}}})", {kToolPrefix, value}), "tool");
   } else if (step.choice % 3 == 1) {

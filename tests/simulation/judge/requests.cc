@@ -98,7 +98,8 @@ class RequestJudge {
     for (const Wish& wish : past_.WishesAt(moments.front())) {
       if (UidOf(wish.trigger) != UidOf(trigger) || !wish.rule->ReadsRequester() ||
           !wish.rule->StartsOn("CREATE") || !past_.IsRequesterKnown(wish) ||
-          past_.HasTrouble(creation.time, due))
+          past_.HasTrouble(creation.time, due) ||
+          !std::ranges::contains(past_.Between(creation.time, due).front().rules, wish.rule))
         continue;
       const auto still_wishes = [&](const Moment& moment) {
         return std::ranges::any_of(past_.WishesAt(moment), [&](const Wish& then) {
