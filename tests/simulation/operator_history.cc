@@ -44,6 +44,9 @@ constexpr std::array<OperatorActionInfo, static_cast<std::size_t>(OperatorAction
 
 // A replica learns of a pause, or generates a trigger's objects, within this many milliseconds.
 constexpr std::uint64_t kUntilNoticed = 3000;
+// A real Namespace takes seconds to go, so its successor has a later timestamp than all that was
+// generated for it. The simulated one goes at once, so the history waits this long instead.
+constexpr std::uint64_t kUntilNameIsFree = 1500;
 
 }  // namespace
 
@@ -169,6 +172,7 @@ bool OperatorActor::Remove(const std::string& key, const std::string& options) {
 
 void OperatorActor::CreateTrigger(const OperatorStep& step) {
   const std::string_view kind = TriggerKindOf(step.policy);
+  if (kind == "Namespace") cluster_.RunFor(kUntilNameIsFree);
   const std::string size = Next();
   const std::string_view spec = kind == "Project" ? R"(,"spec":{"members":"ann,bob"})"
                                 : kind == "Deployment"
@@ -222,7 +226,7 @@ void OperatorActor::Replace(const OperatorStep& step) {
   const bool is_gone =
       Remove(key, step.action == kOrphan ? R"({"propagationPolicy":"Orphan"})" : "");
   if (!is_gone || (step.action == kOrphan && step.choice % 3 == 0)) return;
-  cluster_.RunFor(step.gap);
+  cluster_.RunFor(step.gap + (key.starts_with("namespaces/") ? kUntilNameIsFree : 0));
   cluster_.Create(json::ToString(manifest), "user-" + Next());
   if (had_app && key != app) CreateTrigger({.policy = "workload", .number = step.number});
 }
