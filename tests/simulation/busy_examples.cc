@@ -141,7 +141,7 @@ void ManyServiceAccountsLeaveRoomForOtherNamespaces() {
     }
     cluster.RunFor(2 * kResyncPeriod);
     Expect(refusals == 0 && cluster.HasNote("of-team-1980"));
-    Expect(fullest_kib >= 500 && fullest_kib < 950);
+    Expect(fullest_kib >= 500 && fullest_kib < 800);
   }
 }
 

@@ -37,7 +37,7 @@ bool RecentSenders::CountAndCheckBusy(const JournalEntry& entry, std::uint64_t n
       of_user != bytes_.end() && of_user->second > kShareBytes)
     return true;
   return !entry.namespace_digest.empty() &&
-         BytesBesideHeaviestUser(entry.namespace_digest) > kShareBytes;
+         BytesBesideHeaviestUser(entry.namespace_digest) > kShareBytes / 2;
 }
 
 std::size_t RecentSenders::BytesBesideHeaviestUser(const std::string& namespace_digest) const {

@@ -10,8 +10,8 @@
 // API server accepts one after another never make their sender busy. A *share* is 128 KiB:
 //
 // - A user has one share in each namespace, and one for cluster-scoped objects.
-// - A namespace has one share, apart from its heaviest user's entries. So one user's flood costs
-//   the neighbours nothing, while a tenant gains little from many service accounts.
+// - A namespace has half a share, apart from its heaviest user's entries. So one user's flood
+//   leaves room for the neighbours, while a tenant gains little from many service accounts.
 // - A user has one share for all namespaces together, to which each adds at most half a share.
 //   Kubernetes' controllers act for all namespaces, and must not become busy because of one.
 //
