@@ -141,6 +141,7 @@ bool Comparison::Accept(const Identity& id, const Observation& observed, const F
   }
   if (reason == nullptr && !observed.former_field.empty())
     reason = Take(InFormerField(id, observed), observed);
+  if (reason == nullptr && observed.former_id) reason = Take(*observed.former_id, observed);
   if (reason == nullptr && fallback && !Has(id) && !IsRecordedByCommand(id)) reason = fallback(id);
   Entry& seen =
       observed_.try_emplace(id, Entry{.id = id, .scope = scope_, .count = 0}).first->second;

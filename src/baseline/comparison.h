@@ -16,6 +16,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -50,6 +51,8 @@ struct Observation {
   // Another field under which a stored entry may list this problem, without a value. Such an entry
   // accepts the problem too, and an update replaces it.
   std::string_view former_field = {};
+  // Another identity under which a stored entry may list this problem, with the same effect.
+  std::optional<Identity> former_id = {};
 };
 
 // Returns `id` as an entry has it that lists the problem under `observed.former_field`.

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <iterator>
+#include <ranges>
+#include <tuple>
 #include <utility>
 
 #include "autogen/controllers.h"
@@ -32,6 +34,13 @@ std::string TemplateNamespaceFor(const Finding& finding, std::string_view kind) 
   if (finding.path != "metadata.namespace" || !finding.rule.starts_with("autogen-")) return {};
   const auto group = kind == "CronJob" ? autogen::Group::kCronJobs : autogen::Group::kDefaults;
   return autogen::JoinSteps(group, ".") + "metadata.namespace";
+}
+
+// Removes the items for which `others` has none with the same key.
+template <class Item, class KeyOf>
+void KeepCommon(std::vector<Item>& items, const std::vector<Item>& others, const KeyOf& key_of) {
+  const auto keys = others | std::views::transform(key_of) | std::ranges::to<std::set>();
+  std::erase_if(items, [&](const Item& item) { return !keys.contains(key_of(item)); });
 }
 
 }  // namespace
@@ -252,13 +261,15 @@ bool Excuses::TakeLostDigest(const Finding& finding) {
 Match Excuses::Observe(Observation observed, const OldIdentitiesAt& old) {
   if (options_.baseline.empty() || observed.id.source.empty()) return Match::kNew;
   observed.id.source = inputs_.Of(observed.id.source);
+  if (observed.former_id) observed.former_id->source = inputs_.Of(observed.former_id->source);
   if (!observed.file.empty()) observed.file = inputs_.Of(observed.file);
   const Match match = old_->Observe(*comparison_, observed, [&](Hiding hiding) {
     OldIdentities identities = old(hiding);
     for (Identity& id : identities.version_2) id.source = inputs_.Of(id.source);
     for (Identity& id : identities.version_3) {
       id.source = inputs_.Of(id.source);
-      if (!id.object.empty()) id.object = observed.id.object;  // without a generator's hash
+      // The observation has the name without a generator's hash.
+      if (!id.object.empty() && !observed.former_id) id.object = observed.id.object;
     }
     return identities;
   });
@@ -268,18 +279,60 @@ Match Excuses::Observe(Observation observed, const OldIdentitiesAt& old) {
 void Excuses::FinishIgnores(input::Diagnostics& problems) {
   if (!std::exchange(options_.allow_ignores, false)) return;
   ignores_.Finish();
-  problems.insert(problems.end(), ignores_.problems().begin(), ignores_.problems().end());
+  ignore_problems_ = ignores_.problems();
+  if (earlier_ != nullptr) {
+    KeepCommon(ignore_problems_, earlier_->ignore_problems_, [](const input::Diagnostic& problem) {
+      return problem.error.span.ToString() + problem.error.message;
+    });
+  }
+  if (!has_later_) problems.append_range(ignore_problems_);
+}
+
+void Excuses::Follow(const Excuses& earlier) {
+  earlier_ = &earlier;
+  has_outage_ = earlier.has_outage_;
+}
+
+std::vector<Entry> Excuses::Observed() const {
+  std::map<Identity, Entry> most;
+  for (const Excuses* run = this; run != nullptr; run = run->earlier_) {
+    for (const Entry& entry : run->comparison_->Observed()) {
+      Entry& known = most.try_emplace(entry.id, entry).first->second;
+      known.count = std::max(known.count, entry.count);
+    }
+  }
+  return most | std::views::values | std::ranges::to<std::vector>();
+}
+
+std::vector<Entry> Excuses::Kept() const {
+  std::vector<Entry> kept = old_->Kept();
+  kept.append_range(comparison_->Kept());
+  if (earlier_ == nullptr) return kept;
+  KeepCommon(kept, earlier_->Kept(), [](const Entry& entry) {
+    return std::tuple(entry.id, entry.scope.environment, entry.scope.command, entry.version);
+  });
+  return kept;
+}
+
+std::vector<Identity> Excuses::Outdated() const {
+  std::vector<Identity> outdated = old_->Outdated();
+  outdated.append_range(comparison_->Outdated());
+  if (earlier_ != nullptr) KeepCommon(outdated, earlier_->Outdated(), std::identity());
+  return outdated;
 }
 
 void Excuses::Finish(bool is_whole, input::Diagnostics& problems, base::ErrorList& notes) {
   FinishIgnores(problems);
   is_whole_ = is_whole;
   if (options_.baseline.empty()) return;
-  if (options_.update_baseline) return WriteBaseline(problems);
+  if (options_.update_baseline) {
+    if (!has_later_) WriteBaseline(problems);
+    return;
+  }
   old_->AddNotes(options_.baseline, notes);
   NoteSources(notes);
   notes.insert(notes.end(), changed_values_.begin(), changed_values_.end());
-  NoteOutdated(notes);
+  if (!has_later_) NoteOutdated(notes);
 }
 
 void Excuses::NoteSources(base::ErrorList& notes) const {
@@ -308,8 +361,7 @@ void Excuses::NoteSources(base::ErrorList& notes) const {
 }
 
 void Excuses::NoteOutdated(base::ErrorList& notes) const {
-  std::vector<Identity> findings = old_->Outdated();
-  std::ranges::move(comparison_->Outdated(), std::back_inserter(findings));
+  std::vector<Identity> findings = Outdated();
   const std::size_t holes =
       std::erase_if(findings, [](const Identity& id) { return id.section != Section::kFindings; });
   if (!findings.empty()) {
@@ -344,7 +396,9 @@ void Excuses::WriteBaseline(input::Diagnostics& problems) {
     problems.push_back({input::Severity::kError, std::move(kept)});
     return;
   }
-  std::vector<Entry> entries = comparison_->Observed();
+  for (const Excuses* run = earlier_; run != nullptr; run = run->earlier_)
+    findings_ = std::max(findings_, run->findings_);
+  std::vector<Entry> entries = Observed();
   std::vector<std::string> holes;
   if (const std::size_t count = CountIn(entries, Section::kUnchecked); count != 0)
     holes.push_back(
@@ -362,8 +416,7 @@ void Excuses::WriteBaseline(input::Diagnostics& problems) {
         options_.baseline + ": baseline not written (dry run); this run has " + findings + also;
     return;
   }
-  std::vector<Entry> kept = old_->Kept();
-  std::ranges::move(comparison_->Kept(), std::back_inserter(kept));
+  std::vector<Entry> kept = Kept();
   entries.insert(entries.end(), kept.begin(), kept.end());
   UpdateNamesakes(entries, std::move(met_places_), options_.scope.environment);
   for (Entry& entry : entries) entry.reason = secrets_.Hide(entry.reason, Hiding::kValues);

@@ -67,6 +67,12 @@ class Excuses : private Coverage {
   Excuses(const Excuses&) = delete;
   Excuses& operator=(const Excuses&) = delete;
 
+  // The same inputs may be judged several times, each time with another version of the policies and
+  // with a new Excuses. Only the last then writes the baseline, with the problems of all, and tells
+  // which entries and ignores none has needed. `earlier` is borrowed, and must be finished.
+  void Follow(const Excuses& earlier);
+  void ExpectLaterRun() { has_later_ = true; }
+
   // See OldFormats::relies_on_version_2. An update records only what any other run finds.
   bool relies_on_version_2() const {
     return !options_.update_baseline && old_->relies_on_version_2();
@@ -138,6 +144,10 @@ class Excuses : private Coverage {
   void MeetPlaces();
   Identity EarlierIdentityOf(const Finding& finding) const;
   std::string Conclude(Match match, const Identity& id, std::vector<std::string> other_sources);
+  // These three work like those of Comparison, for all formats and for the earlier runs too.
+  std::vector<Entry> Observed() const;
+  std::vector<Entry> Kept() const;
+  std::vector<Identity> Outdated() const;
   void NoteSources(base::ErrorList& notes) const;
   void NoteOutdated(base::ErrorList& notes) const;
   void WriteBaseline(input::Diagnostics& problems);
@@ -149,7 +159,10 @@ class Excuses : private Coverage {
   std::optional<OldFormats> old_;
   bool is_readable_ = true;  // nobody's policies are replaced by a baseline
   bool has_outage_ = false;
+  const Excuses* earlier_ = nullptr;
+  bool has_later_ = false;
   project::Ignores ignores_;
+  input::Diagnostics ignore_problems_;  // those that the earlier runs had too
   SecretValues secrets_;
 
   input::Document document_;  // the current resource

@@ -26,35 +26,6 @@
 namespace portcullis::baseline {
 namespace {
 
-// Returns the path of the innermost field that begins at or before the given line and column.
-doc::Path FieldAtPlace(const input::Document& object, const base::SourceSpan& place) {
-  const auto position = [](const base::SourceSpan& span) {
-    return std::pair(span.line, span.column);
-  };
-  doc::Path path;
-  auto begin = position(object.Locate(path));
-  for (const doc::Value* value = &object.root; value->is_map() || value->is_list();) {
-    if (begin >= position(place)) break;
-    doc::Path best;
-    for (std::size_t i = 0; i < value->size(); ++i) {
-      path.push_back(value->is_map()
-                         ? doc::PathStep(std::string(value->as_map()[i].key.as_string()))
-                         : doc::PathStep(static_cast<std::int64_t>(i)));
-      if (const auto at = position(object.Locate(path)); at > begin && at <= position(place)) {
-        begin = at;
-        best = path;
-      } else if (at == begin && best.empty()) {
-        best = path;
-      }
-      path.pop_back();
-    }
-    if (best.empty()) break;
-    path = std::move(best);
-    value = doc::Lookup(object.root, path);
-  }
-  return path;
-}
-
 // Returns the files that the chart or kustomization at `path` is built from.
 std::set<std::string> FilesOfInput(project::Graph& graph, const std::string& path) {
   const std::string root = project::AbsolutePath(path);
@@ -129,6 +100,33 @@ std::string DigestOfFiles(const InputFiles& files, const std::string& path) {
   for (const project::Kustomization* one : build.kustomizations())
     parts += DigestOfConfigMapPatches(files, one->directory);
   return parts;
+}
+
+std::string FieldOf(const base::Error& warning, const input::Document& object) {
+  return warning.path.empty() ? doc::RenderPath(project::FieldAtPlace(object, warning.span))
+                              : warning.path;
+}
+
+Identity IdentityInObject(const base::Error& warning, const input::Document& object,
+                          const std::string& field) {
+  return {.section = Section::kWarnings,
+          .part = CodeName(warning.code),
+          .object = report::IdOf(object.root).ToString(),
+          .field = StablePath(object.root, field),
+          .digest = ValueDigest(object.root, field),
+          .source = std::string(object.input)};
+}
+
+// Returns the identity of a warning whose object is not known.
+Identity IdentityInText(const base::Error& warning, std::string_view input) {
+  Identity id{.section = Section::kWarnings,
+              .part = CodeName(warning.code),
+              .field = warning.path,
+              .source = std::string(input)};
+  // The source will become the whole chart, so keep the template's name here.
+  if (const std::string file(input::RenderedSource(input)); file != input && project::IsFile(file))
+    id.object = project::FileNameOf(file);
+  return id;
 }
 
 }  // namespace
@@ -252,24 +250,22 @@ const input::Document* WarningObserver::ObjectAt(const base::SourceSpan& place) 
 }
 
 Identity WarningObserver::IdentityOf(const base::Error& warning, const input::Document* object) {
-  Identity id{.section = Section::kWarnings,
-              .part = CodeName(warning.code),
-              .field = warning.path,
-              .source = warning.span.file};
   if (object == nullptr || object->file != warning.span.file) object = ObjectAt(warning.span);
-  if (object != nullptr) {
-    const std::string field =
-        warning.path.empty() ? doc::RenderPath(FieldAtPlace(*object, warning.span)) : warning.path;
-    id.source = object->input;
-    id.object = report::IdOf(object->root).ToString();
-    id.field = StablePath(object->root, field);
-    id.digest = ValueDigest(object->root, field);
-  } else if (const std::string source(input::RenderedSource(id.source));
-             source != id.source && project::IsFile(source)) {
-    // The source will become the whole chart, so keep the file's name here.
-    id.object = project::FileNameOf(source);
-  }
-  return id;
+  return object == nullptr ? IdentityInText(warning, warning.span.file)
+                           : IdentityInObject(warning, *object, FieldOf(warning, *object));
+}
+
+std::optional<BuiltWarning> IdentifyBuiltWarning(const base::Error& warning,
+                                                 project::BuiltPolicies& policies) {
+  const project::BuiltPolicies::Policy* policy = policies.Find(warning);
+  if (policy == nullptr) return std::nullopt;
+  const std::string field = FieldOf(warning, policy->document);
+  BuiltWarning out{IdentityInObject(warning, policy->document, field),
+                   project::IsRendered(policy->plain.input)
+                       ? IdentityInText(warning, policy->plain.input)
+                       : IdentityInObject(warning, policy->plain, field)};
+  out.id.source = policies.SourceOf(*policy);
+  return out;
 }
 
 }  // namespace portcullis::baseline

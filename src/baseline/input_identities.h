@@ -9,6 +9,7 @@
 // (docs/reference/baseline-entries.md). The caller must still make Identity::source relative to the
 // baseline file. Not thread-safe.
 
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -22,6 +23,7 @@
 #include "input/document.h"
 #include "project/files/input_record.h"
 #include "project/gitops/gitops_index.h"
+#include "project/graph/built_policies.h"
 #include "project/graph/graph.h"
 
 namespace portcullis::baseline {
@@ -71,6 +73,18 @@ Identity IdentityOfUnchecked(const project::UncheckedInput& unchecked, const Inp
 // all its content except secrets. `object` is null if the error is about a whole file or directory.
 Identity IdentityOfError(const base::Error& error, const input::Document* object,
                          const InputFiles& files);
+
+// The identities of a warning about a policy that Helm or Kustomize has built.
+struct BuiltWarning {
+  // It names the policy, its source and the field's value, as for a policy in a file.
+  Identity id;
+  // Baselines that were written up to release 0.10 have this one. For a built policy it names only
+  // the build and the field.
+  Identity former;
+};
+// Returns nullopt if the warning is about anything else.
+std::optional<BuiltWarning> IdentifyBuiltWarning(const base::Error& warning,
+                                                 project::BuiltPolicies& policies);
 
 // Finds the object and field at a warning's line. An entry stores those instead of the line number,
 // which unrelated edits would change.

@@ -115,7 +115,7 @@ RepositoryReader::RepositoryReader(const SearchOptions& options)
 
 std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::string> paths,
                                                        InputUse use, input::Diagnostics& problems) {
-  std::vector<input::InputFile> files = input::ExpandPaths(paths, &problems, &filter_);
+  std::vector<input::InputFile> files = FindFiles(paths, problems);
   if (use != InputUse::kLookups && (options_.gitops || options_.render)) index_.AddArguments(paths);
   InputPaths inputs;
   if (use == InputUse::kResources && (options_.gitops || options_.render)) inputs.Add(paths);
@@ -129,7 +129,7 @@ std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::stri
   bases_.insert(sorted.bases.begin(), sorted.bases.end());
   ReportMissing(sorted, problems);
   if (options_.render) {
-    const bool is_complete = Render(sorted, written, use, inputs, files, problems);
+    const bool is_complete = Render(paths, sorted, written, use, inputs, files, problems);
     if (use != InputUse::kLookups) undeployed_.AddBuilds(paths, is_complete);
     if (use == InputUse::kPolicies)
       std::ranges::transform(written, std::back_inserter(written_policy_files_),
@@ -155,6 +155,20 @@ std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::stri
       found_.record().Add(use, problem.error.span.file, InputState::kError);
   }
   problems.insert(problems.end(), sorted.problems.begin(), sorted.problems.end());
+  return files;
+}
+
+std::vector<input::InputFile> RepositoryReader::FindFiles(std::span<const std::string> paths,
+                                                          input::Diagnostics& problems) {
+  std::vector<std::string> unread(paths.begin(), paths.end());
+  std::erase_if(unread, [this](const std::string& path) { return earlier_pipes_.contains(path); });
+  std::vector<input::InputFile> files = input::ExpandPaths(unread, &problems, &filter_);
+  for (const auto& [path, pipe] : earlier_pipes_) {
+    if (std::ranges::contains(paths, path)) files.push_back(pipe);
+  }
+  for (const input::InputFile& file : files) {
+    if (file.spool != nullptr) pipes_.insert_or_assign(file.path, file);
+  }
   return files;
 }
 
@@ -278,13 +292,16 @@ void RepositoryReader::RecordChangedBases(const FoundFiles::Sorted& sorted,
   }
 }
 
-bool RepositoryReader::Render(const FoundFiles::Sorted& sorted,
+bool RepositoryReader::Render(std::span<const std::string> paths, const FoundFiles::Sorted& sorted,
                               std::span<const input::InputFile> written, InputUse use,
                               const InputPaths& inputs, std::vector<input::InputFile>& files,
                               input::Diagnostics& problems) {
+  if (use == InputUse::kPolicies) policy_releases_.emplace_back(index_, context_);
   if (files.empty() && sorted.kustomizations.empty() && sorted.charts.empty()) return true;
   ReleaseRenderer::Output output = ReleaseRenderer(options_, index_, variables_, context_, use)
                                        .Run(std::move(files), written, sorted);
+  if (use == InputUse::kPolicies)
+    policy_releases_.back().Render(paths, written, sorted, output, problems);
   if (use == InputUse::kResources) {
     RecordOtherValues(output, inputs, index_, found_, repairs_);
     for (std::vector<input::InputFile>& installation : output.installations)
@@ -318,7 +335,7 @@ bool RepositoryReader::Render(const FoundFiles::Sorted& sorted,
 void RepositoryReader::ReportFailedBuild(base::Error error, InputUse use,
                                          input::Diagnostics& problems) {
   if (found_.IsInFleetBundle(error.span.file) && error.code != base::ErrorCode::kNotFound &&
-      error.code != base::ErrorCode::kIo) {
+      error.code != base::ErrorCode::kIo && error.code != base::ErrorCode::kInternal) {
     RecordUnrendered({error.span.file, {Gap::kRelease, "unrendered", error.message}}, use,
                      problems);
   } else {

@@ -10,6 +10,7 @@
 // Application. A parameter called `input` is the name of a file or rendered text that Expand has
 // returned. Not thread-safe.
 
+#include <deque>
 #include <map>
 #include <optional>
 #include <set>
@@ -29,6 +30,8 @@
 #include "project/gitops/release_renderer.h"
 #include "project/gitops/release_revisions.h"
 #include "project/gitops/releases.h"
+#include "project/graph/built_policies.h"
+#include "project/policies/policy_choice.h"
 
 namespace portcullis::project {
 
@@ -40,6 +43,23 @@ class RepositoryReader {
   // charts and kustomizations. Those texts live as long as this reader.
   std::vector<input::InputFile> Expand(std::span<const std::string> paths, InputUse use,
                                        input::Diagnostics& problems);
+
+  // Makes Expand take standard input and other pipes from `earlier`, which has read them.
+  void ReusePipesOf(const RepositoryReader& earlier) { earlier_pipes_ = earlier.pipes_; }
+
+  // Decides which of the documents count, and how their releases change them. `documents` are
+  // those of `files`, which the last call of Expand has returned for the policies at `paths`.
+  PolicyChoice& ChoosePolicies(std::span<const std::string> paths,
+                               std::span<const input::InputFile> files,
+                               std::vector<input::Document> documents);
+  // Returns what PolicyChoice::versions returns for the last choice.
+  std::vector<std::vector<std::string>> PolicyVersions() const;
+  // Returns the files and directories that decide how releases deploy the policies.
+  std::set<std::string> PolicyDependencies() const;
+  // Records the releases of the policies that could not be rendered. Call it after the manifests
+  // were checked, because a release among those may have been recorded already.
+  void RecordUncheckedPolicyReleases();
+  BuiltPolicies& built_policies() { return built_policies_; }
 
   // Returns the kustomization in or below whose directory the file lies, if no build includes the
   // file and nothing else deploys it. Returns null otherwise, and always without --render.
@@ -128,8 +148,11 @@ class RepositoryReader {
 
  private:
   Deployers DeployersAsWritten(std::string_view input);
+  std::vector<input::InputFile> FindFiles(std::span<const std::string> paths,
+                                          input::Diagnostics& problems);
   // Returns false if a build has failed.
-  bool Render(const FoundFiles::Sorted& sorted, std::span<const input::InputFile> written,
+  bool Render(std::span<const std::string> paths, const FoundFiles::Sorted& sorted,
+              std::span<const input::InputFile> written,
               InputUse use, const InputPaths& inputs, std::vector<input::InputFile>& files,
               input::Diagnostics& problems);
   void ReportFailedBuild(base::Error error, InputUse use, input::Diagnostics& problems);
@@ -169,6 +192,14 @@ class RepositoryReader {
   Repairs repairs_;
   MissingPaths missing_paths_;
   RenderContext context_;
+  // These have an element for each list of policy paths. The first stays empty without --render.
+  std::deque<PolicyReleases> policy_releases_;
+  std::deque<PolicyChoice> policy_choices_;
+  BuiltPolicies built_policies_{found_.origins()};
+  bool has_recorded_policy_releases_ = false;
+  // The pipes among the resources and other inputs, by path. They can be read only once.
+  std::map<std::string, input::InputFile> pipes_;
+  std::map<std::string, input::InputFile> earlier_pipes_;
 };
 
 }  // namespace portcullis::project

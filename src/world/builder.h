@@ -86,6 +86,9 @@ struct Options {
   // Returns true for such an exception that no cluster gets, which then exempts nobody. May be
   // null.
   std::function<bool(const input::Document&)> is_undeployed;
+  // Returns true for an exception among the objects under test that the policy inputs have too,
+  // though perhaps only for another cluster. It gets no warning. May be null.
+  std::function<bool(const input::Document&)> is_among_policies;
   ExceptionSettings exceptions;
   // The caller reports an unusable CRD among the objects under test as an invalid object.
   bool validates_crds = false;

@@ -115,6 +115,8 @@ struct DiffArgs {
   std::size_t max_objects = 0;  // 0: the default of the search
   // The values of the flags whose effect the search cannot show. Those of files are not among them.
   std::vector<std::string> beyond_search;
+  // If the policies have several versions, the name of a cluster that gets this side's version.
+  std::string cluster;
   // With --since: the keys of today's portcullis.yaml for which `diff` has no flag, such as
   // `strict` and `failOn`, as the flags of `apply` parse them.
   std::shared_ptr<const Args> of_apply;

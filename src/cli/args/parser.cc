@@ -416,6 +416,7 @@ Args ParseWords(const std::vector<std::string>& words, bool verbose, Declare dec
     whole.args.config_file = added.file;
     if (added.has_excludes) whole.args.search.exclude_folder = added.folder;
     whole.args.environment = added.environment;
+    whole.args.search.environments = added.environment_paths;
     whole.args.ignores_environments = added.ignores_environments;
     whole.args.verbose = whole.args.verbose || verbose;
     // The old revision may configure Helm values although this run renders no charts. Drop the

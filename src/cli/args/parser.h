@@ -50,6 +50,7 @@ struct ProjectWords {
   SettingWords own;      // settings for which the command has flags
   SettingWords foreign;  // settings for which the command has no flag
   std::string environment;
+  project::EnvironmentPaths environment_paths;
   // The complete arguments for each environment that is to be checked.
   std::vector<ProjectWords> environments;
   bool ignores_environments = false;

@@ -127,12 +127,29 @@ bool HasPoliciesPerEnvironment(const Command& command, const project::Config& co
   });
 }
 
+// `chosen` is the name of the run's environment, or empty.
+project::EnvironmentPaths PathsOfEnvironments(const project::Config& config,
+                                              const std::string& chosen) {
+  project::EnvironmentPaths paths{.is_chosen = !chosen.empty()};
+  for (const auto& [name, own] : config.environments) {
+    for (const Setting& setting : own) {
+      const std::string& key = setting.key->name;
+      if (key == "resources")
+        (name == chosen ? paths.own_resources : paths.other_resources).append_range(setting.values);
+      if ((key == "policies" || key == "exceptions") && name != chosen)
+        paths.other_policies.append_range(setting.values);
+    }
+  }
+  return paths;
+}
+
 // Adds the arguments for a command that runs once, and so can use only one environment's policies.
 void AddWordsOfOneRun(const Command& command, const Parsed& parsed, const project::Config& config,
                       ProjectWords& out) {
   for (const auto& [name, own] : config.environments) {
-    if (std::ranges::count(parsed.environments, name) != 0)
-      return AddWords(command, parsed, WithSettings(config.settings, own), out);
+    if (std::ranges::count(parsed.environments, name) == 0) continue;
+    out.environment_paths = PathsOfEnvironments(config, name);
+    return AddWords(command, parsed, WithSettings(config.settings, own), out);
   }
   if (command.config != ConfigUse::kVersion && HasPoliciesPerEnvironment(command, config)) {
     report::PrintLine("warning: the policies and exceptions of the environments in " + out.file +
@@ -209,6 +226,7 @@ ProjectWords ReadProjectWords(const Command& command, const Parsed& parsed,
     out.ok = false;
     return out;
   }
+  out.environment_paths = PathsOfEnvironments(config, {});
   const bool needs_policies = command.config == ConfigUse::kPolicySets;
   if (command.config < ConfigUse::kEnvironments &&
       !(needs_policies && HasPoliciesPerEnvironment(command, config))) {
@@ -230,6 +248,7 @@ ProjectWords ReadProjectWords(const Command& command, const Parsed& parsed,
     if (needs_policies && std::ranges::none_of(merged, names_policies)) continue;
     ProjectWords& environment = out.environments.emplace_back(start);
     environment.environment = name;
+    environment.environment_paths = PathsOfEnvironments(config, name);
     AddWords(command, parsed, merged, environment);
   }
   return out;

@@ -31,7 +31,8 @@ CheckBaseline::CheckBaseline(const Args& args, DiagnosticSink& sink,
   });
 }
 
-void CheckBaseline::Finish() {
+void CheckBaseline::Finish(bool has_later) {
+  if (has_later) excuses_.ExpectLaterRun();
   reader_.found().record().Observe({});
   sink_.Start([](const auto&...) { return false; });
   if (sink_.has_io_error()) excuses_.NoteOutage();

@@ -27,10 +27,13 @@ class CheckBaseline final : private pipeline::ResultSink {
   CheckBaseline(const CheckBaseline&) = delete;
   CheckBaseline& operator=(const CheckBaseline&) = delete;
 
+  // See baseline::Excuses::Follow.
+  void Follow(const CheckBaseline& earlier) { excuses_.Follow(earlier.excuses_); }
   // Returns how many of the reasons why inputs were not checked are missing from the baseline.
   std::size_t new_unchecked() const { return new_unchecked_; }
   // Writes the baseline with --update-baseline, and otherwise tells of entries that are outdated.
-  void Finish();
+  // With `has_later`, that is left to the run of the last version of the policies.
+  void Finish(bool has_later);
 
  private:
   // The Gate only needs the diagnostics and the mask, because `check` evaluates no resource.

@@ -2,6 +2,7 @@
 // that the API server writes to `status.typeChecking`, names that lead nowhere, unused variables.
 
 #include <algorithm>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -34,19 +35,28 @@ struct CheckedDocuments {
   std::size_t unchecked = 0;  // the number of inputs that could not be checked
 };
 
-// Checks the policies of one environment.
+// Checks one version of the policies of one environment.
 class CheckCheckRun {
  public:
-  // Both arguments are borrowed.
-  CheckCheckRun(const Args& args, CheckReport& report)
+  // `earlier` is the finished run of the version before this one, or null. All arguments are
+  // borrowed.
+  CheckCheckRun(const Args& args, CheckReport& report, CheckCheckRun* earlier)
       : args_(args),
         report_(report),
         sink_(report_.sink()),
-        inputs_(OptionsOfCheck(), sink_, args.search) {}
+        version_(earlier == nullptr ? 0 : earlier->version_ + 1),
+        inputs_(OptionsOfCheck(), sink_, SearchOfCheck()) {
+    sink_.Start([](const auto&...) { return false; });
+    if (!args_.apply.baseline.empty()) baseline_.emplace(args_, sink_, inputs_.reader());
+    if (earlier == nullptr) return;
+    inputs_.reader().ReusePipesOf(earlier->inputs_.reader());
+    if (baseline_ && earlier->baseline_) baseline_->Follow(*earlier->baseline_);
+  }
+
+  // After Run: returns true if the policies have a further version.
+  bool HasLater() { return version_ + 1 < inputs_.reader().PolicyVersions().size(); }
 
   void Run(CheckedDocuments& checked) {
-    std::optional<CheckBaseline> baseline;
-    if (!args_.apply.baseline.empty()) baseline.emplace(args_, sink_, inputs_.reader());
     if (args_.static_manifests) {
       AddStaticManifests(args_.policies, inputs_, sink_);
       if (!args_.exceptions.empty()) inputs_.AddPolicies({}, args_.exceptions);
@@ -59,7 +69,8 @@ class CheckCheckRun {
     for (const world::PolicySource& source : sources()) {
       const input::Document& document = source.document;
       if (!args_.static_manifests && HasStaticName(document)) CheckStaticObject(document, sink_);
-      const std::string place = document.Locate({}).ToString() + " " + world::KeyOfPolicy(document);
+      const std::string place = inputs_.reader().found().origins().PlaceOf(document).ToString() +
+                                " " + world::KeyOfPolicy(document);
       if (document.role == input::DocumentRole::kNativeBinding) {
         checked.bindings.insert(place);
         if (source.loaded) CheckBinding(document);
@@ -70,11 +81,16 @@ class CheckCheckRun {
       CheckPolicy(source);
     }
     const std::size_t unchecked = inputs_.record().Count(project::InputState::kUnchecked);
-    checked.unchecked += baseline ? std::min(unchecked, baseline->new_unchecked()) : unchecked;
-    if (baseline) baseline->Finish();
+    checked.unchecked += baseline_ ? std::min(unchecked, baseline_->new_unchecked()) : unchecked;
+    if (baseline_) baseline_->Finish(HasLater());
   }
 
  private:
+  project::SearchOptions SearchOfCheck() const {
+    project::SearchOptions search = args_.search;
+    search.policy_version = version_;
+    return search;
+  }
   world::Options OptionsOfCheck() {
     world::Options out;
     out.unread_hint = "leave it out with --exclude";
@@ -156,9 +172,17 @@ class CheckCheckRun {
   CheckReport& report_;
   DiagnosticSink& sink_;
   webhooks::SimulatedHooks hooks_;  // never called
+  std::size_t version_;
   Inputs inputs_;
+  std::optional<CheckBaseline> baseline_;
   std::shared_ptr<const engine::Snapshot> snapshot_;
 };
+
+void CheckAllVersions(const Args& args, CheckReport& report, CheckedDocuments& checked) {
+  std::deque<CheckCheckRun> runs;
+  runs.emplace_back(args, report, nullptr).Run(checked);
+  while (runs.back().HasLater()) runs.emplace_back(args, report, &runs.back()).Run(checked);
+}
 
 }  // namespace
 
@@ -166,11 +190,10 @@ int RunCheck(const Args& args) {
   CheckReport report(args);
   DiagnosticSink& sink = report.sink();
   CheckedDocuments checked;
-  if (args.environments.empty()) CheckCheckRun(args, report).Run(checked);
+  if (args.environments.empty()) CheckAllVersions(args, report, checked);
   for (const Args& environment : args.environments) {
     TargetClusterOf(environment);
-    sink.Start([](const auto&...) { return false; });
-    CheckCheckRun(environment, report).Run(checked);
+    CheckAllVersions(environment, report, checked);
   }
   const CheckReport::Count policies{"policy", "policies", checked.policies.size()};
   const CheckReport::Count bindings{"binding", "bindings", checked.bindings.size()};

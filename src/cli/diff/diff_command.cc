@@ -16,6 +16,7 @@
 #include "base/join.h"
 #include "cli/commands/commands.h"
 #include "cli/diff/diff_side.h"
+#include "cli/diff/diff_versions.h"
 #include "doc/accessors.h"
 #include "mistakes/background_rules.h"
 #include "report/findings.h"
@@ -99,7 +100,7 @@ void WarnOfOtherChanges(DiffSide& before, DiffSide& after) {
 // Returns the side of the same environment, or else the first one.
 DiffSide& CounterpartOf(const DiffSide& side, std::deque<DiffSide>& others) {
   const auto same = std::ranges::find_if(others, [&side](const DiffSide& other) {
-    return other.args().environment == side.args().environment;
+    return other.name() == side.name();
   });
   return same == others.end() ? others.front() : *same;
 }
@@ -117,6 +118,29 @@ class DiffRun {
       : args_(args), inputs_(inputs), problems_(inputs, UseColor(args, STDERR_FILENO)) {
     Load(options.before, old_results_, before_);
     Load(options.after, new_results_, after_);
+  }
+
+  // If releases deploy several versions of the policies, this gives `options` an element for each
+  // pair of versions that a cluster has before and after. Returns true in that case.
+  bool SplitByVersions(SideOptions& options) {
+    const auto versions_of = [](std::deque<DiffSide>& sides, const Args& args) {
+      const auto same = std::ranges::find(sides, args.environment, &DiffSide::name);
+      return same == sides.end() ? PolicyVersions(1) : same->session().reader().PolicyVersions();
+    };
+    bool has_several = false;
+    for (std::vector<Args>* side : {&options.before, &options.after}) {
+      for (Args& args : std::exchange(*side, {})) {
+        const std::vector<VersionPair> pairs =
+            PairVersions(versions_of(before_, args), versions_of(after_, args));
+        has_several = has_several || pairs.size() > 1;
+        for (const VersionPair& pair : pairs) {
+          args.search.policy_version = side == &options.before ? pair.before : pair.after;
+          if (pairs.size() > 1) args.diff.cluster = pair.cluster;
+          side->push_back(args);
+        }
+      }
+    }
+    return has_several;
   }
 
   // A validation that no build includes still judges, which would hide that it has left or joined
@@ -258,6 +282,7 @@ int RunDiff(const Args& args) {
   if (!inputs.Open(args)) return kExitInput;
   SideOptions options{inputs.before(), inputs.after()};
   std::optional<DiffRun> run(std::in_place, args, inputs, options);
+  if (!args.scan.enabled && run->SplitByVersions(options)) run.emplace(args, inputs, options);
   if (run->LeaveOutUndeployed(options)) run.emplace(args, inputs, options);
   return run->Run();
 }

@@ -58,6 +58,13 @@ base::Result<project::SearchOptions> SearchInCheckout(project::SearchOptions sea
     if (pattern.starts_with(folder + "/")) pattern.erase(0, folder.size());
   }
   PC_ASSIGN(search.exclude_folder, checkout.PathOf(folder));
+  project::EnvironmentPaths& environments = search.environments;
+  for (std::vector<std::string>* paths :
+       {&environments.own_resources, &environments.other_resources, &environments.other_policies}) {
+    for (std::string& path : *paths) {
+      PC_ASSIGN(path, checkout.PathOf(path));
+    }
+  }
   return search;
 }
 
@@ -106,6 +113,8 @@ bool DiffInputs::Open(const Args& args) {
     for (Args& side : *sides) {
       side.valid_crds = crds;
       side.search.shared_builds = builds;
+      // The objects of a cluster are read once, so they are compared for only one version.
+      if (!args.scan.enabled) side.search.policy_version = 0;
     }
   }
   const auto located = LocateFiles(args);

@@ -59,9 +59,13 @@ bool HaveSameSettings(const DiffSide& before, const DiffSide& after) {
 bool HaveSamePoliciesAndData(DiffSide& before, DiffSide& after) {
   const Inputs& a = before.session().inputs();
   const Inputs& b = after.session().inputs();
-  // With Flux variables, equal bytes may still give different objects. And a release can decide
-  // whether a file counts.
+  const auto is_same = [](const auto& one, const auto& other) {
+    return doc::DataEqual(one.first.root, other.first.root);
+  };
+  // With Flux variables, equal bytes may still give different objects. And a release can change a
+  // policy, or decide whether its file counts.
   return a.substituted_files().empty() && b.substituted_files().empty() &&
+         std::ranges::equal(a.policy_documents(), b.policy_documents(), is_same) &&
          std::ranges::equal(a.undeployed(), b.undeployed(), {}, world::KeyOfPolicy,
                             world::KeyOfPolicy) &&
          std::ranges::equal(WithCommonNames(before, a.FilesBesideResources()),

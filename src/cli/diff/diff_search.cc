@@ -222,7 +222,7 @@ RunOutcome SearchDifferences(const Args& args, std::deque<DiffSide>& before,
   bool have_settings_changed = false;
   for (DiffSide& new_side : after) {
     const auto same = std::ranges::find_if(before, [&](const DiffSide& side) {
-      return side.args().environment == new_side.args().environment;
+      return side.name() == new_side.name();
     });
     DiffSide& old_side = same == before.end() ? before.front() : *same;
     if (SettingsBeyondSearch(old_side.args()) != SettingsBeyondSearch(new_side.args())) {

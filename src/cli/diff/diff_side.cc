@@ -113,12 +113,17 @@ DiffSide::DiffSide(Args args, const DiffInputs& inputs, report::Writer& problems
   // This keeps the session from adding default values to mutated objects.
   args_.shows_objects = false;
   args_.lists_all_exceptions = false;
-  results_.environments.insert(args_.environment);
+  results_.environments.insert(name());
   if (inputs.changed() != nullptr) {
     unchecked_.emplace(args_, inputs, session_, sink_, problems, results.unchecked,
                        old_results == nullptr ? nullptr : &old_results->unchecked);
   }
   session_.Load();
+}
+
+std::string DiffSide::name() const {
+  const std::string& cluster = args_.diff.cluster;
+  return args_.environment + (args_.environment.empty() || cluster.empty() ? "" : ": ") + cluster;
 }
 
 base::ErrorList DiffSide::IgnorePoliciesBoundBy(const DiffSide& other) {
@@ -260,7 +265,7 @@ ObjectResults DiffSide::ResultsOf(const std::string& file, const std::string& re
     project::Verdict verdict = VerdictOfRow(row);
     verdict.message = report::PrintableText(secrets.Masked(std::move(verdict.message)));
     verdict.place = locate(row.path);
-    out.verdicts.emplace_back(project::VerdictId{args_.environment + ":" + file, resource,
+    out.verdicts.emplace_back(project::VerdictId{name() + ":" + file, resource,
                                                  row.policy->name, std::string(row.rule)},
                               std::move(verdict));
   }
@@ -268,7 +273,7 @@ ObjectResults DiffSide::ResultsOf(const std::string& file, const std::string& re
   base::SourceSpan place =
       locate(decision.objections.empty() ? std::string_view() : decision.objections.front().path);
   Generation generation = GenerationOf(answer, decision);
-  out.recorded = {args_.environment, file, {std::move(decision), std::move(place)}};
+  out.recorded = {name(), file, {std::move(decision), std::move(place)}};
   out.recorded.placed.generation = std::move(generation);
   return out;
 }
@@ -278,7 +283,7 @@ void DiffSide::Record(ObjectResults object) {
   results_.rows += object.verdicts.size();
   for (auto& [id, verdict] : object.verdicts) results_.verdicts.Add(id, std::move(verdict));
   for (const GeneratedObject& one : object.recorded.placed.generation.objects)
-    results_.generating_rules[{args_.environment, one.id.ToString()}].insert(one.rule);
+    results_.generating_rules[{name(), one.id.ToString()}].insert(one.rule);
   results_.decisions[object.resource].push_back(std::move(object.recorded));
 }
 

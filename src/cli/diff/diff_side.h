@@ -82,6 +82,9 @@ class DiffSide {
   // Compares what both sides have recorded, in all their environments.
   static DiffReport Compare(DiffSide& before, DiffSide& after);
 
+  // Returns the name of the environment, and that of the cluster if the policies have several
+  // versions. Sides of one name are compared with each other.
+  std::string name() const;
   const Args& args() const { return args_; }
   const DiffResults& results() const { return results_; }
   Session& session() { return session_; }

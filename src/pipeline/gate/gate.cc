@@ -54,7 +54,7 @@ bool CountsWhenStrict(Gap gap, ValidateMode mode) {
 
 Gate::Gate(const Options& options, std::size_t environments, ResultSink& output)
     : options_(options),
-      has_several_environments_(environments > 1),
+      has_several_runs_(environments > 1),
       output_(output),
       sink_(output.diagnostics()),
       secrets_(output.secrets()) {
@@ -150,12 +150,10 @@ void Gate::FailOn(const project::UncheckedInput& unchecked, baseline::Match matc
   }
   base::Error example(base::ErrorCode::kUnsupported,
                       unchecked.object.empty() ? reason : unchecked.object + ": " + reason);
-  if (has_several_environments_) {
-    const std::size_t hash =
-        std::hash<std::string>()(std::string(unchecked.file) + '\n' + example.message);
-    if (earlier_hashes_.contains(hash)) return;
-    current_hashes_.insert(hash);
-  }
+  const std::size_t hash =
+      std::hash<std::string>()(std::string(unchecked.file) + '\n' + example.message);
+  if (earlier_hashes_.contains(hash)) return;
+  current_hashes_.insert(hash);
   can_record_ = can_record_ || (!IsNamed(unchecked.reason.gap) && !unchecked.file.empty());
   report::Cause*& cause =
       (unchecked.is_in_object ? unchecked_object_
@@ -262,11 +260,17 @@ bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* o
     return &copy;
   };
   const input::Document* about = object == nullptr ? nullptr : hidden(HidingFor(object->input));
+  const std::optional<baseline::BuiltWarning> built =
+      is_error || (object != nullptr && object->file == error.span.file)
+          ? std::nullopt
+          : baseline::IdentifyBuiltWarning(error, reader_->built_policies());
   const baseline::Identity id = is_error ? baseline::IdentityOfError(error, about, files)
+                                : built  ? built->id
                                          : warnings_.IdentityOf(error, about);
   const auto old = [&](baseline::Hiding hiding) {
-    return is_error ? baseline::OldIdentitiesOfError(error, hidden(hiding), old_files)
-                    : baseline::OldIdentitiesOfWarning(warnings_.IdentityOf(error, hidden(hiding)));
+    if (is_error) return baseline::OldIdentitiesOfError(error, hidden(hiding), old_files);
+    return baseline::OldIdentitiesOfWarning(built ? built->former
+                                                  : warnings_.IdentityOf(error, hidden(hiding)));
   };
   const bool has_path = error.message.contains(error.path);
   // Do not record the error message of Helm or Kustomize, because it may quote a value or a patch.
@@ -275,6 +279,7 @@ bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* o
   const std::string reason =
       is_failed_build ? "it fails to build" : (has_path ? "" : error.path + ": ") + error.message;
   baseline::Observation observed{id, reason};
+  if (built) observed.former_id = built->former;
   if (is_error) {
     observed.former_digests = FormerDigests(files, [&](const baseline::InputFiles& from) {
       return baseline::IdentityOfError(error, about, from);
@@ -315,7 +320,7 @@ void Gate::ShowExcused(base::Error error, bool is_error) {
 }
 
 bool Gate::IsRepeated(const report::ResourceId& resource, const report::Result& result) {
-  if (!has_several_environments_) return false;
+  if (!has_several_runs_) return false;
   std::string key =
       report::RuleName(result) + '\n' + resource.ToString() + '\n' + result.place.ToString();
   for (const std::string_view part : {policy::OutcomeName(result.outcome), result.binding,
@@ -333,6 +338,11 @@ bool Gate::IsRepeated(const report::ResourceId& resource, const report::Result& 
 void Gate::Say(std::string line) {
   if (!options_.quiet && std::ranges::count(remarks_, line) == 0)
     remarks_.push_back(std::move(line));
+}
+
+void Gate::ForgetRepeats() {
+  repeated_ = 0;
+  std::erase_if(unchecked_inputs_, [](const auto& input) { return input.second == nullptr; });
 }
 
 void Gate::End(const std::string& environment, const project::InputRecord& record,

@@ -51,6 +51,9 @@ class Gate {
   // Begins an environment like Start, but does not register for its problems. The caller must pass
   // failed releases to AddFailedRelease, and other problems to Excuses.
   void Use(baseline::Excuses& excuses, project::RepositoryReader& reader);
+  // Declares that a later run may repeat the findings of this one, with another version of the
+  // policies.
+  void ExpectRepeats() { has_several_runs_ = true; }
   // Returns true if the baseline accepts that this release (a Flux or Argo CD object) fails to
   // build.
   bool AddFailedRelease(const project::UncheckedInput& unchecked);
@@ -78,6 +81,9 @@ class Gate {
   // objects.
   void End(const std::string& environment, const project::InputRecord& record, std::size_t objects,
            bool evaluated_nothing);
+  // Call it before End if the run has only judged with a further version of the policies. Its
+  // unchecked inputs and shared findings are then not counted again.
+  void ForgetRepeats();
 
   // Passes the run's Conclusion to the output, and returns the exit status.
   int Finish(std::string_view manifests);
@@ -103,7 +109,7 @@ class Gate {
   const report::Summary& Judge();
 
   const Options& options_;
-  bool has_several_environments_;
+  bool has_several_runs_;
   ResultSink& output_;
   DiagnosticSink& sink_;
   input::SecretMask& secrets_;

@@ -53,12 +53,19 @@ namespace {
 
 using policy::Outcome;
 
-// The run in one environment.
+Options WithPolicyVersion(Options options, std::size_t version) {
+  options.search.policy_version = version;
+  return options;
+}
+
+// The run in one environment, with one version of its policies.
 class ApplyRun {
  public:
-  // Both are borrowed.
-  ApplyRun(const Options& options, Gate& gate)
-      : options_(options),
+  // `earlier` is the finished run of the version before this one, or null. It is borrowed, like
+  // `gate`.
+  ApplyRun(const Options& options, Gate& gate, ApplyRun* earlier)
+      : options_(WithPolicyVersion(options, earlier == nullptr ? 0 : earlier->version() + 1)),
+        earlier_(earlier),
         gate_(gate),
         secrets_(gate.output().secrets()),
         writer_(&gate.output().writer()),
@@ -75,14 +82,22 @@ class ApplyRun {
                   .scope = {options.environment, options.evaluation.baseline_scope},
                   .looks_for = [&gate](std::string_view gap) { return gate.LooksFor(gap); }},
                  excuse_problems_),
-        session_(options, sink_, excuses_.relies_on_version_2()),
+        session_(options_, sink_, excuses_.relies_on_version_2()),
         mutated_(options.output_path, options.output_is_file),
         why_(session_, secrets_, report::Style(sink_.console().color)) {}
 
   // What --post-renderer gives back.
   const std::string& stream() const { return stream_; }
 
+  std::size_t version() const { return options_.search.policy_version.value_or(0); }
+  // After Run: returns true if the policies have a further version.
+  bool has_later() const { return has_later_; }
+
   void Run() {
+    if (earlier_ != nullptr) {
+      excuses_.Follow(earlier_->excuses_);
+      session_.reader().ReusePipesOf(earlier_->session_.reader());
+    }
     gate_.Start(excuses_, session_.reader());
     Told(mutated_.Check());
     mutated_.Protect(options_.policies);
@@ -98,6 +113,7 @@ class ApplyRun {
     mutated_.ProtectSources(session_.reader().graph());
     std::size_t seen = 0;
     session_.Load();
+    if (!PrepareForLaterVersion()) return;
     if (!options_.apply.baseline.empty()) {
       session_.ForEachSecret([this](const doc::Value& secret, bool is_resource) {
         excuses_.secrets().Learn(secret,
@@ -131,7 +147,7 @@ class ApplyRun {
     if (!mutated_.leftover().empty()) {
       sink_.Announce({base::ErrorCode::kNotFound, mutated_.leftover()});
     }
-    summary_.resources += session_.resources();
+    if (earlier_ == nullptr) summary_.resources += session_.resources();
     if (LiveCluster* cluster = session_.cluster()) {
       for (const world::PolicySource& source : session_.policies().all()) {
         if (const auto warning = mistakes::ExpiryWarning(source.document, RunTime(options_)))
@@ -154,9 +170,7 @@ class ApplyRun {
     ReportNothing(std::move(reason));
     TellLeftOut();
     FinishBaseline();
-    for (std::size_t i = 0; i < session_.rejected_objects(); ++i) gate_.CountObject(false);
-    gate_.End(options_.environment, session_.record(), session_.unchecked_objects(),
-              EvaluatedNothing());
+    End();
     if (options_.pss.empty() && PodSecurityOf(options_)) {
       gate_.Say(
           "no policies given: checking the baseline Pod Security Standards (use --pss restricted "
@@ -165,6 +179,31 @@ class ApplyRun {
   }
 
  private:
+  // Returns false if the run cannot go on, because it would write the objects of one version.
+  bool PrepareForLaterVersion() {
+    if (version() + 1 >= session_.reader().PolicyVersions().size()) return true;
+    if (options_.search.deploys_objects) {
+      base::Error error(base::ErrorCode::kUnsupported,
+                        "objects are written for one version of the policies at a time");
+      error.hint = "name one cluster's release among the `resources` of an environment";
+      sink_.Error(error);
+      return false;
+    }
+    has_later_ = true;
+    gate_.ExpectRepeats();
+    excuses_.ExpectLaterRun();
+    return true;
+  }
+
+  void End() {
+    evaluated_nothing_ = EvaluatedNothing() && (earlier_ == nullptr || earlier_->evaluated_nothing_);
+    if (earlier_ != nullptr) gate_.ForgetRepeats();
+    for (std::size_t i = 0; i < session_.rejected_objects(); ++i) gate_.CountObject(false);
+    gate_.End(options_.environment, session_.record(),
+              earlier_ == nullptr ? session_.unchecked_objects() : 0,
+              evaluated_nothing_ && !has_later_);
+  }
+
   // When no more warning can come.
   void FinishBaseline() {
     input::Diagnostics problems;
@@ -528,7 +567,10 @@ class ApplyRun {
   }
   bool EvaluatedNothing() { return !CheckedAny() && !IsPartial(); }
 
-  const Options& options_;
+  const Options options_;
+  ApplyRun* earlier_;
+  bool has_later_ = false;
+  bool evaluated_nothing_ = false;  // in this run and the earlier ones
   Gate& gate_;
   input::SecretMask& secrets_;
   report::Writer* writer_;
@@ -567,7 +609,8 @@ int RunGate(const Options& shared, std::span<const Options* const> environments,
   std::deque<ApplyRun> runs;  // the writers point into their policies
   for (const Options* environment : environments) {
     if (!environment->environment.empty()) TargetClusterOf(*environment);
-    runs.emplace_back(*environment, gate).Run();
+    runs.emplace_back(*environment, gate, nullptr).Run();
+    while (runs.back().has_later()) runs.emplace_back(*environment, gate, &runs.back()).Run();
   }
   return gate.Finish(runs.back().stream());
 }

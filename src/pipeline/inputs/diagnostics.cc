@@ -148,6 +148,7 @@ void DiagnosticSink::Announce(const base::Error& error) {
 
 // Masked now: a writer may show it when the values are forgotten.
 void DiagnosticSink::Give(input::Diagnostic diagnostic, bool counts, bool is_shown) {
+  if (placer_) placer_(diagnostic.error);
   if (excuse_) {
     const std::size_t hash = HashOfProblem(diagnostic.error);
     if (earlier_.contains(hash)) return;

@@ -63,6 +63,9 @@ class DiagnosticSink {
   }
   // Starts a run in another environment. What an earlier one has told is not told again.
   void Start(Excuse excuse, Origin origin = {});
+  // Sets a function that may move each problem to a place that the user can open. The baseline is
+  // asked before that.
+  void SetPlacer(std::function<void(base::Error&)> placer) { placer_ = std::move(placer); }
   // The object that problems are about from now on; null: none. It is borrowed.
   void About(const input::Document* object) { object_ = object; }
   // Whether an error about that object is excused. Warnings are asked about by Add.
@@ -151,6 +154,7 @@ class DiagnosticSink {
   bool has_io_error_ = false;
   Excuse excuse_;
   Origin origin_;
+  std::function<void(base::Error&)> placer_;
   const input::Document* object_ = nullptr;
   report::Spool held_;
   std::vector<std::string> error_examples_;

@@ -14,11 +14,9 @@
 #include "input/files.h"
 #include "pipeline/inputs/parallel_read.h"
 #include "pipeline/inputs/pod_security.h"
-#include "pipeline/inputs/test_data.h"
 #include "registry/service.h"
 #include "report/findings.h"
 #include "schema/version_table.h"
-#include "world/hints/policy_notes.h"
 #include "world/lookups.h"
 
 namespace portcullis::pipeline {
@@ -37,7 +35,9 @@ constexpr std::size_t kKeepFiles = 2000;
 
 world::Options WithFiles(world::Options options,
                          std::function<std::vector<input::Document>(const std::string&)> read,
-                         const DiagnosticSink& sink, UndeployedPolicies& undeployed) {
+                         const DiagnosticSink& sink, UndeployedPolicies& undeployed,
+                         std::function<bool(const input::Document&)> is_known) {
+  options.is_among_policies = std::move(is_known);
   options.is_undeployed = std::bind_front(&UndeployedPolicies::Report, &undeployed);
   options.read_file = [read = std::move(read), &sink](
                           const std::string& path) -> base::Result<std::vector<input::Document>> {
@@ -81,7 +81,7 @@ Inputs::Inputs(world::Options options, DiagnosticSink& sink, const project::Sear
             const std::string paths[] = {path};
             return Read(paths);
           },
-          sink, undeployed_)) {}
+          sink, undeployed_, std::bind_front(&Inputs::IsKnownException, this))) {}
 
 std::vector<input::InputFile> Inputs::Expand(std::span<const std::string> paths, InputUse use) {
   input::Diagnostics problems;
@@ -170,6 +170,7 @@ void Inputs::RecordResource(const input::Document& document, InputState state,
 }
 
 void Inputs::ReportFound(bool lists, bool enforces_policies) {
+  reader_.RecordUncheckedPolicyReleases();
   for (const base::Error& note : reader_.Notes(lists)) sink_.Advice(note);
   if (remote_ != nullptr) {
     for (const registry::KmsKeys::Health& key : remote_->service()->kms().HealthOfAll()) {
@@ -189,9 +190,9 @@ void Inputs::ReportFound(bool lists, bool enforces_policies) {
   for (const base::Error& error : record().Close()) sink_.Error(error);
 }
 
-std::vector<project::Substituted> Inputs::VariantsForLookups(const input::Document& document,
-                                                             base::Arena& arena) {
-  std::vector<project::Substituted> variants = reader_.Variants(document, arena);
+std::vector<project::Substituted> Inputs::ForLookups(const input::Document& document,
+                                                     std::vector<project::Substituted> variants,
+                                                     base::Arena& arena) {
   if (!variants.empty()) substituted_files_.insert(project::SourcePath(document.input));
   for (project::Substituted& variant : variants) {
     substituted_files_.insert(variant.scope->files.begin(), variant.scope->files.end());
@@ -203,13 +204,13 @@ std::vector<project::Substituted> Inputs::VariantsForLookups(const input::Docume
   return variants;
 }
 
-std::vector<Value> Inputs::Substitute(const input::Document& document, base::Arena& arena,
-                                      InputUse use) {
+std::vector<Value> Inputs::Substitute(const input::Document& document,
+                                      std::vector<project::Substituted> variants, InputUse use) {
   if (input::IsPolicyRole(document.role)) {
-    for (const base::Error& refusal : reader_.FluxRefusalsOf(document, arena))
+    for (const base::Error& refusal : reader_.FluxRefusalsOf(document, variant_arena_))
       sink_.Warning(refusal);
   }
-  const std::vector<project::Substituted> variants = VariantsForLookups(document, arena);
+  variants = ForLookups(document, std::move(variants), variant_arena_);
   if (variants.empty()) return {document.root};
   const std::vector<Value> all = ObjectsOf(variants);
   // Test manifests beside the policies may have placeholders that are not Flux's.
@@ -236,119 +237,40 @@ std::vector<Value> Inputs::Substitute(const input::Document& document, base::Are
   return kept;
 }
 
-std::vector<input::Document> Inputs::ReadAs(std::span<const std::string> paths, InputUse use) {
+std::vector<input::Document> Inputs::ReadWritten(std::span<const std::string> paths, InputUse use) {
   // All but the objects under test are few, and results and messages point into them.
   auto stream = std::make_unique<input::DocumentStream>(Expand(paths, use),
                                                         input::StreamOptions{input::kKeepAll});
   std::vector<input::Document> out;
-  input::Document document;
-  while (stream->Next(&document)) {
-    for (const Value& variant : Substitute(document, variant_arena_, use)) {
-      document.root = variant;
-      out.push_back(document);
-      given_namespaces_.emplace(
-          document.role == DocumentRole::kNamespace ? document.name() : document.namespace_name());
-    }
-    if (document.role != DocumentRole::kCrd) continue;
-    const Value spec = doc::FieldAt(document.root, {"spec"});
-    given_crds_.try_emplace({std::string(spec.StringAt("group")),
-                             std::string(doc::FieldAt(spec, {"names"}).StringAt("kind"))},
-                            document.Locate({}));
-  }
-  TakeProblems(stream->diagnostics(), nullptr, use);
+  for (input::Document document; stream->Next(&document);) out.push_back(document);
   streams_.push_back(std::move(stream));
   return out;
 }
 
+void Inputs::AddVariants(input::Document document, std::vector<project::Substituted> variants,
+                         InputUse use, std::vector<input::Document>& out) {
+  for (const Value& variant : Substitute(document, std::move(variants), use)) {
+    document.root = variant;
+    out.push_back(document);
+    given_namespaces_.emplace(document.role == DocumentRole::kNamespace ? document.name()
+                                                                        : document.namespace_name());
+  }
+  if (document.role != DocumentRole::kCrd) return;
+  const Value spec = doc::FieldAt(document.root, {"spec"});
+  given_crds_.try_emplace({std::string(spec.StringAt("group")),
+                           std::string(doc::FieldAt(spec, {"names"}).StringAt("kind"))},
+                          document.Locate({}));
+}
+
 std::vector<input::Document> Inputs::Read(std::span<const std::string> paths) {
-  std::vector<input::Document> documents = ReadAs(paths, InputUse::kLookups);
+  std::vector<input::Document> documents;
+  for (const input::Document& document : ReadWritten(paths, InputUse::kLookups)) {
+    AddVariants(document, reader_.Variants(document, variant_arena_), InputUse::kLookups, documents);
+  }
+  TakeProblems(streams_.back()->diagnostics(), nullptr, InputUse::kLookups);
   for (const input::Document& document : documents)
     record().Add(InputUse::kLookups, document.input, InputState::kLookup);
   return documents;
-}
-
-void Inputs::AddPolicies(std::span<const std::string> paths,
-                         std::span<const std::string> exceptions) {
-  std::vector<std::string> all(paths.begin(), paths.end());
-  for (const std::string& path : exceptions) {
-    const auto empty = project::EmptyDirectoryOf(path, reader_.options());
-    if (!empty) {
-      all.push_back(path);
-    } else if (!project::Exists(*empty)) {
-      base::Error warning(base::ErrorCode::kNotFound,
-                          "no exceptions were read from " + path + ": no such directory");
-      warning.hint = "correct the path, or keep a README there: Git stores no empty directory";
-      sink_.Warning(warning);
-    }
-  }
-  std::vector<input::Document> documents = ReadAs(all, InputUse::kPolicies);
-  std::map<std::string_view, const input::InputFile*> files;
-  for (const input::InputFile& file : streams_.back()->files()) files[file.path] = &file;
-  std::set<std::string_view> policy_files;
-  std::set<std::string_view> bundles;  // the output of helm or kustomize, with policies in it
-  for (const input::Document& document : documents) {
-    if (!input::IsPolicyRole(document.role)) continue;
-    policy_files.insert(document.input);
-    NoteNewerStandards(document, sink_);
-    policy_names_.insert(world::KeyOfObject(document, {}));
-    if (files.at(document.input)->spool != nullptr ||
-        document.source.text().substr(0, document.source.Start()).find("# Source: ") !=
-            std::string_view::npos)
-      bundles.insert(document.input);
-  }
-  test_data_.merge(TestDataAmong(streams_.back()->files(), documents));
-  if (left_out_) {
-    undeployed_.KeepValidations(documents, *left_out_);
-  } else {
-    for (const input::Document& document : documents) undeployed_.Report(document);
-  }
-  for (const input::Document& document : documents) {
-    const input::InputFile& file = *files.at(document.input);
-    const bool is_bundle = file.text || bundles.contains(document.input) ||
-                           (file.from_folder && reader_.found().IsInChart(file.path));
-    const Given given = is_bundle          ? Given::kPolicyBundle
-                        : file.from_folder ? Given::kPolicyFolder
-                                           : Given::kPolicy;
-    // The data of a test is as much in its place as the other objects of a chart.
-    const bool is_test_data = file.from_folder && IsTestData(document);
-    // A directory of manifests would get a warning for each of them.
-    if (file.from_folder && !policy_files.contains(document.input) &&
-        !world::IsMeantAsPolicy(document))
-      sink_.SumUp(file.path);
-    builder_.Add(document, is_test_data ? Given::kPolicyBundle : given);
-    policy_documents_.emplace_back(document, given);
-  }
-  Report();
-}
-
-void Inputs::RecordPolicies() {
-  std::map<std::uint64_t, bool> loaded;  // by the address of the root
-  for (const world::PolicySource& source : builder_.policies().all())
-    loaded[source.document.root.bits()] = source.loaded;
-  std::vector<std::string> extras;
-  for (const auto& [document, given] : policy_documents_) {
-    InputState state = InputState::kLookup;
-    if (const auto policy = loaded.find(document.root.bits()); policy != loaded.end()) {
-      state = policy->second ? InputState::kPolicy : InputState::kError;
-    } else if (reader_.NoteUncheckedRelease(document, InputUse::kPolicies)) {
-      continue;
-    } else if (builder_.IsUnused(document)) {
-      const bool is_meant =
-          document.role != DocumentRole::kToolConfig && world::IsMeantAsPolicy(document);
-      state = given == Given::kPolicy || is_meant ? InputState::kError : InputState::kSkipped;
-    }
-    record().Add(InputUse::kPolicies, document.input, state,
-                 state == InputState::kSkipped ? "not a policy" : "");
-    if (state == InputState::kSkipped && given == Given::kPolicyBundle &&
-        document.role != DocumentRole::kToolConfig)
-      extras.push_back(std::string(document.kind) + " " + std::string(document.name()));
-  }
-  if (extras.empty()) return;
-  sink_.Advice({base::ErrorCode::kUnsupported,
-                "skipped " +
-                    base::CountText(extras.size(), "object that is not a policy: ",
-                                    "objects that are not policies: ") +
-                    base::JoinSome(extras, 3)});
 }
 
 input::DocumentStream& Inputs::OpenText(std::string name, std::string text) {
@@ -440,7 +362,7 @@ input::DocumentStream& Inputs::AddResources(std::span<const std::string> paths,
   input::DocumentStream& stream = *streams_.back();
   resources_ = &stream;
   builder_.AddResources(stream, [this](const input::Document& document, base::Arena& arena) {
-    std::vector<Value> variants = ObjectsOf(VariantsForLookups(document, arena));
+    std::vector<Value> variants = ObjectsOf(ForLookups(document, reader_.Variants(document, arena), arena));
     if (document.role == DocumentRole::kNamespace) {
       if (variants.empty()) privileged_.Add(document.file, document.root);
       for (const Value& variant : variants) privileged_.Add(document.file, variant);

@@ -91,6 +91,10 @@ class Inputs {
   // passes over.
   Inputs(world::Options options, DiagnosticSink& sink, const project::SearchOptions& search = {});
 
+  ~Inputs() { sink_.SetPlacer({}); }
+  Inputs(const Inputs&) = delete;
+  Inputs& operator=(const Inputs&) = delete;
+
   // Files of this program, which a search of folders passes over. Before any input is added.
   void PassOver(std::vector<std::string> files) { own_files_ = std::move(files); }
   // Allows the network access that the flags ask for. Before Build.
@@ -186,13 +190,24 @@ class Inputs {
   using ObjectKey = std::tuple<std::string, std::string, std::string>;  // kind, namespace, name
   ObjectKey KeyOf(const input::Document& document) const;
   std::vector<input::InputFile> Expand(std::span<const std::string> paths, project::InputUse use);
-  std::vector<input::Document> ReadAs(std::span<const std::string> paths, project::InputUse use);
-  // Returns the document's Flux variants, and records the files that they depend on.
-  std::vector<project::Substituted> VariantsForLookups(const input::Document& document,
-                                                       base::Arena& arena);
+  // Returns the documents as they are written or rendered. Their stream is the last of `streams_`.
+  std::vector<input::Document> ReadWritten(std::span<const std::string> paths,
+                                           project::InputUse use);
+  std::vector<input::Document> ReadPolicies(std::span<const std::string> paths);
+  void ReportReleases(const project::PolicyChoice& choice);
+  // Adds what Substitute makes of the document to `out`.
+  void AddVariants(input::Document document, std::vector<project::Substituted> variants,
+                   project::InputUse use, std::vector<input::Document>& out);
+  bool IsKnownException(const input::Document& exception) const;
+  // Returns the document's Flux `variants` as lookups get them, and records the files that they
+  // depend on.
+  std::vector<project::Substituted> ForLookups(const input::Document& document,
+                                               std::vector<project::Substituted> variants,
+                                               base::Arena& arena);
   // Returns the objects that a document beside the resources stands for. Lookup data has one for
   // each name that Flux gives it, and a policy has only its first variant. Warns of the others.
-  std::vector<doc::Value> Substitute(const input::Document& document, base::Arena& arena,
+  std::vector<doc::Value> Substitute(const input::Document& document,
+                                     std::vector<project::Substituted> variants,
                                      project::InputUse use);
   void RecordPolicies();
   input::DocumentStream& OpenText(std::string name, std::string text);
@@ -202,6 +217,7 @@ class Inputs {
   std::vector<std::unique_ptr<const std::string>> texts_;  // under streams
   base::Arena variant_arena_;  // holds the Flux variants of policies and lookup data
   project::RepositoryReader reader_;
+  project::PolicyChoice* choice_ = nullptr;  // of the last AddPolicies
   UndeployedPolicies undeployed_{reader_, sink_};
   std::optional<std::set<std::string>> left_out_;  // see JudgeAsDeployed
   bool keeps_exceptions_;

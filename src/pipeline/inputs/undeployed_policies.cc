@@ -61,16 +61,22 @@ std::pair<std::string_view, std::string_view> PolicyBoundBy(const input::Documen
 bool UndeployedPolicies::Report(const input::Document& document) {
   if (!input::IsPolicyRole(document.role)) return false;
   const project::Kustomization* kustomization = reader_.KustomizationThatOmits(document.input);
-  if (kustomization == nullptr) return false;
+  const input::Document* release = choice_ == nullptr ? nullptr : choice_->ReleaseThatOmits(document);
+  if (kustomization == nullptr && release == nullptr) return false;
   documents_.push_back(document);
+  const std::string title = release == nullptr ? "" : project::ReleaseTitle(*release);
   base::Error warning(base::ErrorCode::kNotFound,
                       std::string(document.kind) + " " + std::string(document.name()) +
-                          " is not deployed: no build includes its file",
+                          " is not deployed: " +
+                          (kustomization == nullptr ? title + " leaves out its file"
+                                                    : "no build includes its file"),
                       "kind");
   warning.span = document.Locate({});
   warning.hint = std::string(HasValidation(document) ? "only its validations count in `apply`"
                                                      : "it does not count") +
-                 "; list the file in " + project::ShownPath(kustomization->file) +
+                 (kustomization == nullptr
+                      ? "; deploy the file"
+                      : "; list the file in " + project::ShownPath(kustomization->file)) +
                  ", delete it, or name it among the inputs if it is meant to be there";
   sink_.Warning(warning);
   return true;
@@ -84,7 +90,9 @@ void UndeployedPolicies::KeepValidations(std::vector<input::Document>& documents
                                  project::InputState::kSkipped, "not deployed");
   };
   for (input::Document& document : std::exchange(documents, {})) {
-    if (!Report(document)) {
+    const bool is_for_others =
+        input::IsPolicyRole(document.role) && choice_->IsOnlyForEnvironments(document);
+    if (!is_for_others && !Report(document)) {
       documents.push_back(std::move(document));
     } else if (HasValidation(document) && !left_out.contains(std::string(document.input))) {
       document.root = WithOnlyValidatingRules(document.root, arena_);

@@ -250,6 +250,10 @@ std::optional<Narrowing> Narrowing::Of(const Options& options, Inputs& inputs,
   if (affects_all(ChangedSharedInput(options, inputs, changed),
                   "has changed, and is an input for all manifests"))
     return std::nullopt;
+  if (affects_all(FirstPath(reader.PolicyDependencies(),
+                            [&](const std::string& path) { return changed.Contains(path); }),
+                  "has changed, and decides how policies are deployed"))
+    return std::nullopt;
   const OldManifests old(changed);
   const project::PathSet places = PlacesOfResources(options, resources);
   if (affects_all(DeletedInput(places, inputs.builder(), changed, old),

@@ -60,6 +60,7 @@ project::SearchOptions SearchOf(const Options& options, bool also_renders_charts
   project::SearchOptions search = options.search;
   search.whole_charts = std::ranges::count(options.apply.fail_on, "remote-charts") != 0;
   search.also_renders_charts_alone = also_renders_charts_alone;
+  search.environments.resources = options.resources;
   search.fails_invalid = options.apply.validate == ValidateMode::kStrict;
   return search;
 }

@@ -416,11 +416,16 @@ void FoundFiles::Skip(const std::string& path, const std::string& description, I
   record_.Add(use, path, InputState::kSkipped, description);
 }
 
+bool FoundFiles::IsUnchecked(const input::Document& release) {
+  return release_places_.contains(origins_.KeyOf(release));
+}
+
 void FoundFiles::ListRelease(const input::Document& release, InputUse use,
                              const UncheckedReason& reason) {
   const std::string text = TitleOfObject(release) + ": " + ForCommand(reason.text);
   record_.Add(use, release.input, InputState::kUnchecked, text);
   release_ids_.insert(release.Locate({}).ToString());
+  release_places_.insert(origins_.KeyOf(release));
   releases_.push_back(origins_.PlaceOf(release).ToString() + ": " + text);
   examples_.try_emplace(reason.gap, releases_.back());
 }

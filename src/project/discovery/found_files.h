@@ -65,6 +65,8 @@ class FoundFiles {
   // The release counts once, however many reasons there are.
   void AddUncheckedRelease(const input::Document& release, InputUse use,
                            const std::vector<UncheckedReason>& reasons);
+  // Returns true if the release was recorded as unchecked, from whichever build of its file.
+  bool IsUnchecked(const input::Document& release);
   // For a reason with an error. Returns whether a baseline accepts it; if not, the caller reports
   // it.
   bool AddFailedRelease(const input::Document& release, const UncheckedReason& reason);
@@ -147,6 +149,7 @@ class FoundFiles {
   std::vector<std::string> releases_;               // unchecked ones, with location and reason
   std::map<Gap, std::string> examples_;             // the first of those in each class
   std::set<std::string> release_ids_;               // to count each of them once
+  std::set<std::string> release_places_;            // for IsUnchecked
   std::vector<std::string> custom_pods_;  // the objects of AddUncheckedPods, with location
   std::vector<std::string> unselected_;
   std::vector<std::string> fleet_bundles_;  // absolute, with a trailing slash

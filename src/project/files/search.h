@@ -4,6 +4,7 @@
 // Which entries of a searched folder belong to the project: all but those that the user excludes,
 // and those that git ignores (ignored_paths.h). One thread.
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -21,6 +22,16 @@
 namespace portcullis::project {
 
 class SharedBuilds;
+
+// What portcullis.yaml and the command line say about where each cluster's files are.
+struct EnvironmentPaths {
+  bool is_chosen = false;  // the run is for one environment
+  std::vector<std::string> own_resources = {};  // that environment's, without the common ones
+  // The paths that the other environments name, or all environments if none is chosen.
+  std::vector<std::string> other_resources = {};
+  std::vector<std::string> other_policies = {};  // with those of exceptions
+  std::vector<std::string> resources = {};       // all that the run checks
+};
 
 struct SearchOptions {
   std::vector<std::string> excludes = {};  // patterns as in a .gitignore file
@@ -50,6 +61,10 @@ struct SearchOptions {
   bool reports_objects = false;
   // The cached output that other runs of this process have read; may be null.
   std::shared_ptr<SharedBuilds> shared_builds = nullptr;
+  EnvironmentPaths environments = {};
+  // Which version of the policies to read, if releases deploy several (policies/policy_choice.h).
+  // A command that does not go through all of them leaves this unset, and gets the first.
+  std::optional<std::size_t> policy_version = std::nullopt;
 
   // Whether to take what kubectl and Flux take, although YAML and Kustomize do not: a repeated key,
   // and a kustomization that lists a file outside its directory.

@@ -161,6 +161,7 @@ ReleaseRenderer::Output ReleaseRenderer::Run(std::vector<input::InputFile> files
         (round.builds.empty() || round.deployers == last.deployers) &&
         (round.changed.empty() || round.unchanged == last.unchanged)) {
       AddUnrendered(last, output);
+      if (selection_) AddDeployments(round, output);
       return output;
     }
     RunBuilds(round);
@@ -185,11 +186,20 @@ void ReleaseRenderer::AddRelease(input::Document release, const std::set<std::st
   for (const Substituted& variant : variants) {
     release.root = variant.object;
     for (const input::Document& one : ExpandRelease(release, index_, context_.arena)) {
-      ReleasePlan plan = PlanRelease(one, index_, {&variables_, variant.scope});
-      for (ReleasePlan::Chart& chart : plan.charts)
+      std::optional<ReleasePlan> plan = selection_
+                                            ? selection_->plan(one, variant.scope)
+                                            : PlanRelease(one, index_, {&variables_, variant.scope});
+      if (!plan) continue;
+      for (ReleasePlan::Chart& chart : plan->charts)
         std::ranges::copy(variant.unknown, std::back_inserter(chart.unknown));
-      AddPlan(plan, {release, one}, id, DeployersFor(one, variant.scope, variants.size() > 1),
-              bases, round);
+      std::vector<const Build*> builds =
+          AddPlan(*plan, {release, one}, id, DeployersFor(one, variant.scope, variants.size() > 1),
+                  bases, round);
+      if (!selection_) continue;
+      round.releases.push_back({{release, one},
+                                variant.scope == nullptr ? Deployer() : variant.scope->release,
+                                *std::move(plan),
+                                std::move(builds)});
     }
   }
 }
@@ -216,9 +226,10 @@ std::vector<Deployer> ReleaseRenderer::DeployersFor(const input::Document& relea
   return deployers;
 }
 
-void ReleaseRenderer::AddPlan(const ReleasePlan& plan, const Release& planned,
-                              const std::string& owner, const std::vector<Deployer>& deployers,
-                              const std::set<std::string>& bases, Round& round) {
+std::vector<const ReleaseRenderer::Build*> ReleaseRenderer::AddPlan(
+    const ReleasePlan& plan, const Release& planned, const std::string& owner,
+    const std::vector<Deployer>& deployers, const std::set<std::string>& bases, Round& round) {
+  std::vector<const Build*> builds;
   const input::Document& release = planned.expanded;
   const auto shown = [&](const std::filesystem::path& path) {
     return (release.input.starts_with('/') ? path : path.lexically_proximate(AbsolutePath(".")))
@@ -234,6 +245,7 @@ void ReleaseRenderer::AddPlan(const ReleasePlan& plan, const Release& planned,
                                    ? std::string(input::RenderedSource(release.input))
                                    : shown(chart.directory);
     Build& build = AddChart(chart, source, planned, round);
+    builds.push_back(&build);
     build.unknown = chart.unknown;
     add_deployers(build.deployers);
     add_deployers(round.deployers[source]);
@@ -242,8 +254,10 @@ void ReleaseRenderer::AddPlan(const ReleasePlan& plan, const Release& planned,
     (path.changes_objects() ? round.changed : round.unchanged)
         .insert(path.parts.begin(), path.parts.end());
     add_deployers(round.deployers[shown(path.source)]);
+    builds.push_back(nullptr);
     if (!path.changes_objects() && !bases.contains(path.source)) continue;
     Build& build = AddPath(path, shown(path.source), round);
+    builds.back() = &build;
     build.release = release.name();
     if (build.owners.empty()) build.editor = release;
     build.Add(planned);
@@ -253,6 +267,7 @@ void ReleaseRenderer::AddPlan(const ReleasePlan& plan, const Release& planned,
     build.declared_in = SourcePath(release.input);
     if (path.changes_objects()) build.parts = path.parts;
   }
+  return builds;
 }
 
 void ReleaseRenderer::ScanCrds(std::span<const input::InputFile> files) {
@@ -438,7 +453,9 @@ ReleaseRenderer::Output ReleaseRenderer::Assemble(const Round& round) {
                                       rendering->unrendered_policies.end());
     if (rendering->texts.empty() && !rendering->lacks_dependency)
       output.empty_charts.push_back(build.source);
+    const auto earlier = std::ssize(output.files);
     AddTexts(build, rendering->texts, label, round, output);
+    if (selection_) files_of_builds_[key].assign(output.files.begin() + earlier, output.files.end());
     AddTexts(build, rendering->upgraded, label.empty() ? "upgrade" : label + " upgrade", round,
              output);
   }

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -83,6 +84,34 @@ class ReleaseRenderer {
     // The release that deploys `source`. Its `kind` is empty if there is no such release.
     input::Document release = {};
   };
+  // What a release deploys with one chart, or with all its paths.
+  struct Deployment {
+    // These have the same meaning as in RenderContext::Installer.
+    input::Document declared;
+    input::Document expanded;
+    // The release whose Flux variables were substituted in this one. Its name may be empty.
+    Deployer parent;
+    // The deployments of one release have the same number.
+    std::size_t number = 0;
+    std::vector<UncheckedReason> unchecked;  // as in ReleasePlan
+    bool is_chart = false;
+    std::string chart = {};             // the absolute directory of a local chart
+    std::set<std::string> parts = {};  // as in ReleasePlan::Path
+    // False if a build has failed, or if the release could not be planned.
+    bool is_rendered = true;
+    // The rendered texts, and the files that are deployed as they are written.
+    std::vector<input::InputFile> files = {};
+  };
+  // Limits the rendering to a part of what the releases deploy.
+  struct Selection {
+    // Takes the place of PlanRelease. It returns nullopt for a release that is of no interest.
+    std::function<std::optional<ReleasePlan>(const input::Document&, const VariableScope*)> plan;
+    // Returns true if the kustomization in this absolute directory is of interest.
+    std::function<bool(const std::string&)> needs;
+  };
+  // Call it before Run, which then also fills Output::deployments.
+  void Select(Selection selection) { selection_ = std::move(selection); }
+
   struct Output {
     // The rendered texts, and the input files that needed no rendering.
     std::vector<input::InputFile> files;
@@ -99,6 +128,7 @@ class ReleaseRenderer {
     // The failures that are not already listed in `unchecked`.
     base::ErrorList errors;
     std::vector<Unchecked> unchecked;
+    std::vector<Deployment> deployments;
   };
   // Renders the kustomizations and charts that `sorted` lists and those that releases deploy, and
   // adds the output to the index. A chart that no release installs gets its default values and any
@@ -146,6 +176,13 @@ class ReleaseRenderer {
     std::vector<Release> releases = {};
     std::vector<Deployer> deployers = {};
   };
+  struct PlannedRelease {
+    Release release;
+    Deployer parent;
+    ReleasePlan plan;
+    // The build of each chart, and then that of each path. A path that needs none has null.
+    std::vector<const Build*> builds;
+  };
   // One pass of rendering: the builds that the releases known so far need.
   struct Round {
     // A build's key combines everything that its output depends on.
@@ -157,6 +194,7 @@ class ReleaseRenderer {
     std::set<std::string> unchanged;
     // The files that must still be searched for CRDs before a chart is rendered.
     std::span<const input::InputFile> unscanned;
+    std::vector<PlannedRelease> releases;  // filled only after Select
   };
 
   std::function<base::Result<std::string>()> BuilderOf(const std::string& directory,
@@ -164,9 +202,11 @@ class ReleaseRenderer {
   bool BuildKustomizations(const std::vector<std::string>& directories);
   Round Plan(const std::vector<input::InputFile>& files, const FoundFiles::Sorted& sorted);
   void AddRelease(input::Document release, const std::set<std::string>& bases, Round& round);
-  void AddPlan(const ReleasePlan& plan, const Release& planned, const std::string& owner,
-               const std::vector<Deployer>& deployers, const std::set<std::string>& bases,
-               Round& round);
+  // Returns the builds, as PlannedRelease lists them.
+  std::vector<const Build*> AddPlan(const ReleasePlan& plan, const Release& planned,
+                                    const std::string& owner,
+                                    const std::vector<Deployer>& deployers,
+                                    const std::set<std::string>& bases, Round& round);
   // Returns the release's name and directory, once for each cluster that deploys it. `scope` holds
   // the Flux variables that were substituted in the release, or is null.
   std::vector<Deployer> DeployersFor(const input::Document& release, const VariableScope* scope,
@@ -187,6 +227,10 @@ class ReleaseRenderer {
   void AddUnchecked(const Build& build, const UncheckedReason& cause, Output& output);
   void AddFailure(const Build& build, base::Error error, Output& output);
 
+  // These functions fill Output::deployments. They are defined in release_deployments.cc.
+  void AddDeployments(const Round& round, Output& output);
+  void AddUnchangedPath(const std::string& path, bool is_shown_whole, Deployment& deployment);
+
   const SearchOptions& options_;
   GitOpsIndex& index_;
   FluxVariables& variables_;
@@ -200,6 +244,9 @@ class ReleaseRenderer {
   base::ErrorList errors_;
   // The results of finished builds, under the keys of Round::builds.
   std::map<std::string, Texts> built_;
+  std::optional<Selection> selection_;
+  // What each build has added to Output::files for an installation, under the same keys.
+  std::map<std::string, std::vector<input::InputFile>> files_of_builds_;
   // The names and sizes of the files that ScanCrds has read.
   std::set<std::pair<std::string, std::uint64_t>> scanned_;
 };

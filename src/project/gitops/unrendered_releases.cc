@@ -25,14 +25,6 @@ std::string AsDeployedBy(const std::string& release, const std::string& text) {
   return release.empty() ? text : "as deployed by " + release + ": " + text;
 }
 
-// Returns true if the next run would fail in the same way, unlike after an outage or with a missing
-// tool.
-bool IsLastingFailure(base::ErrorCode code) {
-  using enum base::ErrorCode;
-  return code == kRefused || code == kInvalid || code == kSyntax || code == kDuplicate ||
-         code == kForbidden;
-}
-
 }  // namespace
 
 void ReleaseRenderer::AddUnrendered(const Round& round, Output& output) {

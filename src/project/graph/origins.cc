@@ -239,6 +239,11 @@ base::SourceSpan Origins::PlaceOf(const input::Document& object) {
   return {std::string(input::RenderedSource(place.file)), 0, 0};
 }
 
+std::string Origins::KeyOf(const input::Document& object) {
+  return AbsolutePath(PlaceOf(object).file) + "\n" + std::string(object.kind) + " " +
+         std::string(object.name());
+}
+
 std::optional<base::SourceSpan> Origins::Locate(const input::Document& object, doc::PathView path) {
   if (auto release = PlaceOfRelease(object.input)) return release;
   const auto build = builds_.find(object.input);

@@ -45,6 +45,10 @@ class Origins {
   // its template, without a line.
   base::SourceSpan PlaceOf(const input::Document& object);
 
+  // Returns a text that is the same for an object as it is written and in each build of it: its
+  // source file, kind and name.
+  std::string KeyOf(const input::Document& object);
+
   // Returns the location of the patch or kustomization field that set `path`, or else the location
   // in the object's source file. For an object from a remote chart, returns the location of the
   // release. Returns nullopt if the output was not registered, or the object's source is unknown.

@@ -60,6 +60,12 @@ void AddApiVersion(std::string_view group, std::string_view version, std::string
   api_versions.insert({api_version, with_kind});
 }
 
+bool IsLastingFailure(base::ErrorCode code) {
+  using enum base::ErrorCode;
+  return code == kRefused || code == kInvalid || code == kSyntax || code == kDuplicate ||
+         code == kForbidden;
+}
+
 bool IsRendered(std::string_view name) { return name.ends_with(kRenderedMark); }
 
 std::vector<RenderedText> SplitBySource(std::string_view text, const std::string& folder) {

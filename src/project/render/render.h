@@ -62,6 +62,10 @@ base::Result<std::string> RenderKustomization(const std::string& folder,
 void AddApiVersion(std::string_view group, std::string_view version, std::string_view kind,
                    std::set<std::string>& api_versions);
 
+// Returns true if the next run would fail in the same way, unlike after an outage, on a full disk
+// or with a missing tool.
+bool IsLastingFailure(base::ErrorCode code);
+
 // Whether a text of this name was rendered.
 bool IsRendered(std::string_view name);
 
