@@ -158,7 +158,7 @@ class PreparedChart {
       std::erase_if(out.unrendered_policies, [this](const std::string& name) {
         return !unrendered_policies_.contains(name);
       });
-    } else if (texts.error().code == base::ErrorCode::kIo) {
+    } else if (!IsLastingFailure(texts.error().code)) {
       return texts.error();
     } else {
       out.unchecked.push_back(
@@ -182,10 +182,8 @@ class PreparedChart {
 
   // Renders the chart. The error is kRefused if Helm rejects the chart.
   base::Result<std::vector<RenderedText>> RunHelm(const HelmOptions& options) const {
-    const auto text = builds_.Template(directory_, features_, options);
-    if (text.ok()) return SplitBySource(*text, shown_);
-    if (text.error().code != base::ErrorCode::kIo) return text.error();
-    return base::Error(base::ErrorCode::kRefused, text.error().message);
+    PC_ASSIGN(const std::string text, builds_.Template(directory_, features_, options));
+    return SplitBySource(text, shown_);
   }
 
   base::Result<std::vector<RenderedText>> RenderWith(const HelmOptions& options) {

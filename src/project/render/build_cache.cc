@@ -93,7 +93,7 @@ base::Result<std::string> RunHelmUnlessRefused(const std::string& key, const std
   }
   lock.unlock();
   auto text = RunHelmTemplate(chart, options);
-  if (text.ok() || key.empty() || text.error().code != base::ErrorCode::kIo) return text;
+  if (text.ok() || key.empty() || text.error().code != base::ErrorCode::kRefused) return text;
   // An error that names a path is not remembered, because it would be wrong for another checkout.
   const auto is_named = [&](const std::string& path) {
     return text.error().message.contains(path);

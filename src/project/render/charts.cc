@@ -214,7 +214,7 @@ base::Result<std::string> ChartStore::Pull(const ChartReference& chart,
   auto pulled = RunHelmPull(chart, directory, chart.plain_http);
   const bool plain_http = chart.plain_http || IsLoopbackRegistry(chart.repository);
   if (!pulled.ok() && plain_http != chart.plain_http) pulled = RunHelmPull(chart, directory, true);
-  const bool is_refused = !pulled.ok() && pulled.error().code == base::ErrorCode::kIo &&
+  const bool is_refused = !pulled.ok() && pulled.error().code == base::ErrorCode::kRefused &&
                           IsRefusedByRepository(chart, plain_http);
   // The repository is reachable now, so the pull is retried. The first attempt may have hit an
   // outage, and Helm may have a login that the probe lacks.

@@ -160,7 +160,7 @@ base::Result<std::string> RenderKustomization(const std::string& folder,
   }
   if (!text.ok()) {
     base::Error error = RenderError(text.TakeError(), folder, "kubectl or kustomize");
-    if (error.code == base::ErrorCode::kIo) error.code = base::ErrorCode::kInvalid;
+    if (error.code == base::ErrorCode::kRefused) error.code = base::ErrorCode::kInvalid;
     if (error.message.find("is not in or below") != std::string::npos)
       error.hint =
           "if you trust the repository, pass "

@@ -94,9 +94,12 @@ base::Result<std::string> RunTool(const std::vector<std::string>& words,
   if (run.exit_status == 0) return std::move(run.output);
   std::string problem = LastLine(std::move(run.errors));
   if (problem.empty()) problem = "it failed with no error message";
-  // Only kIo means that the program ran and refused its input.
-  return base::Error(run.exit_status ? base::ErrorCode::kIo : base::ErrorCode::kInternal,
-                     words.front() + ": " + problem);
+  // Helm and kubectl refuse their input with the status 1. Go ends a program that has run out of
+  // memory with another.
+  const base::ErrorCode code = !run.exit_status       ? base::ErrorCode::kInternal
+                               : *run.exit_status == 1 ? base::ErrorCode::kRefused
+                                                       : base::ErrorCode::kIo;
+  return base::Error(code, words.front() + ": " + problem);
 }
 
 base::Result<std::string> RunGit(const std::string& repository, std::vector<std::string> words,
