@@ -162,6 +162,7 @@ std::vector<input::InputFile> RepositoryReader::FindFiles(std::span<const std::s
                                                           input::Diagnostics& problems) {
   std::vector<std::string> unread(paths.begin(), paths.end());
   std::erase_if(unread, [this](const std::string& path) { return earlier_pipes_.contains(path); });
+  filter_.ReadIgnoredDirectories(unread);
   std::vector<input::InputFile> files = input::ExpandPaths(unread, &problems, &filter_);
   for (const auto& [path, pipe] : earlier_pipes_) {
     if (std::ranges::contains(paths, path)) files.push_back(pipe);

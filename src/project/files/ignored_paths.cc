@@ -45,6 +45,13 @@ const PathSet* IgnoredPathsFor(const std::string& directory) {
   return &ignored;
 }
 
+bool IgnoresNewFilesIn(const std::string& directory) {
+  const PathSet* ignored = IgnoredPathsFor(directory);
+  // Git is asked only if the answer changes what a search finds.
+  return ignored != nullptr && HasAtOrBelow(*ignored, directory) &&
+         directory != RepositoryOf(directory) && WouldGitIgnore(directory + "/new-manifest.yaml");
+}
+
 bool WouldGitIgnore(const std::string& path) {
   const std::string repository = RepositoryOf(path);
   return !repository.empty() && RunGit(repository, {"check-ignore", "--quiet", "--", path}).ok();

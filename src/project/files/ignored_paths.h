@@ -18,6 +18,10 @@ namespace portcullis::project {
 // because the user has named that directory.
 const PathSet* IgnoredPathsFor(const std::string& directory);
 
+// Returns true if Git would ignore a new manifest in the directory, although it may track other
+// files there. That is never true of a repository's root.
+bool IgnoresNewFilesIn(const std::string& directory);
+
 // Returns true if Git would ignore a file at this path, which does not exist.
 bool WouldGitIgnore(const std::string& path);
 

@@ -24,7 +24,8 @@ namespace {
 // directory has one.
 class FirstFileFilter final : public input::FolderFilter {
  public:
-  explicit FirstFileFilter(const SearchOptions& search) : filter_(search) {}
+  // `filter` is borrowed.
+  explicit FirstFileFilter(SearchFilter& filter) : filter_(filter) {}
 
   bool LeavesOut(const std::string& path, bool is_folder) override {
     if (has_file_ || filter_.LeavesOut(path, is_folder)) return true;
@@ -33,7 +34,7 @@ class FirstFileFilter final : public input::FolderFilter {
   }
 
  private:
-  SearchFilter filter_;
+  SearchFilter& filter_;
   bool has_file_ = false;
 };
 
@@ -49,6 +50,19 @@ SearchFilter::SearchFilter(const SearchOptions& options)
   }
 }
 
+void SearchFilter::ReadIgnoredDirectories(std::span<const std::string> arguments) {
+  if (!gitignore_) return;
+  for (const std::string& argument : arguments) {
+    // A glob names the directory before its first wildcard.
+    const std::size_t wildcard = Exists(argument) ? argument.npos : argument.find_first_of("*?[");
+    const std::string directory =
+        wildcard == argument.npos ? argument : argument.substr(0, argument.rfind('/', wildcard) + 1);
+    if (IsDirectory(directory) && IgnoresNewFilesIn(AbsolutePath(directory)))
+      unfiltered_.push_back(AbsolutePath(directory));
+  }
+  last_absolute_.clear();
+}
+
 bool SearchFilter::LeavesOut(const std::string& path, bool is_folder) {
   if (excludes_.empty() && !gitignore_) return false;
   const std::string name = path.substr(path.rfind('/') + 1);
@@ -56,7 +70,10 @@ bool SearchFilter::LeavesOut(const std::string& path, bool is_folder) {
   if (last_absolute_.empty() || parent != last_parent_) {
     last_parent_ = parent;
     last_absolute_ = AbsolutePath(parent);
-    last_ignored_ = gitignore_ ? IgnoredPathsFor(last_absolute_) : nullptr;
+    const bool is_unfiltered = std::ranges::any_of(unfiltered_, [this](const std::string& named) {
+      return IsAtOrBelow(last_absolute_, named);
+    });
+    last_ignored_ = gitignore_ && !is_unfiltered ? IgnoredPathsFor(last_absolute_) : nullptr;
   }
   if (!excludes_.empty()) {
     const fs::path relative = (fs::path(last_absolute_) / name).lexically_relative(exclude_folder_);
@@ -74,8 +91,9 @@ bool NamesNoFile(const std::string& path, const SearchOptions& search) {
   if (Exists(path) && !IsDirectory(path)) return false;
   // A glob cannot use FirstFileFilter, because the filter also sees files that the glob does not
   // match.
-  FirstFileFilter first_file(search);
   SearchFilter all_files(search);
+  all_files.ReadIgnoredDirectories({&path, 1});
+  FirstFileFilter first_file(all_files);
   input::FolderFilter* filter = &all_files;
   if (IsDirectory(path)) filter = &first_file;
   input::Diagnostics problems;

@@ -75,6 +75,10 @@ class SearchFilter final : public input::FolderFilter {
  public:
   explicit SearchFilter(const SearchOptions& options);
 
+  // Makes searches read all of a directory among `arguments` if Git ignores new files in it, as it
+  // does in a directory for a tool's output.
+  void ReadIgnoredDirectories(std::span<const std::string> arguments);
+
   bool LeavesOut(const std::string& path, bool is_folder) override;
   // Returns true if a search would leave out this absolute path, which does not exist.
   bool WouldLeaveOut(const std::string& path);
@@ -83,6 +87,7 @@ class SearchFilter final : public input::FolderFilter {
   IgnoreRules excludes_;
   std::string exclude_folder_;
   bool gitignore_;
+  std::vector<std::string> unfiltered_;  // the directories of ReadIgnoredDirectories; absolute
   std::string last_parent_;  // entries of one folder come one after the other
   std::string last_absolute_;
   const PathSet* last_ignored_ = nullptr;  // what git ignores there; null if nothing counts
