@@ -72,6 +72,11 @@ doc::Value AsStored(const doc::Value& object, std::string_view api_version,
     if (status != nullptr && status->is_map() && status->size() > 0) {
       out = doc::WithEntry(arena, out, "status", *status);
     }
+    // A creation drops these, but a stored object may be terminating.
+    for (const char* name : {"deletionTimestamp", "deletionGracePeriodSeconds"}) {
+      if (const doc::Value* given = doc::Member(MetadataOf(object), name))
+        out = doc::SetAt(arena, out, doc::Path{"metadata", name}, *given).value_or(out);
+    }
   }
   doc::Value metadata = MetadataOf(out);
   if (metadata.Find("resourceVersion") == nullptr) {
