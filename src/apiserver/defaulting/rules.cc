@@ -9,6 +9,7 @@
 #include "base/hash.h"
 #include "json/json.h"
 #include "schema/quantity.h"
+#include "schema/version_table.h"
 
 namespace portcullis::apiserver {
 
@@ -172,7 +173,7 @@ namespace {
 
 struct Amount {
   schema::Quantity quantity;
-  std::size_t containers = 0;  // how many long-running containers name it
+  std::size_t containers = 0;  // how many containers name it
 };
 // Ordered, so that added entries have a stable order.
 using Amounts = std::map<std::string_view, Amount>;
@@ -211,13 +212,11 @@ void RaiseTo(Amounts& sum, const Amounts& other) {
 
 // What the containers use together: those that run side by side add up (sidecars among the init
 // containers included), and an init container may need more alone.
-Amounts Aggregate(const Fields& spec, std::string_view list, std::size_t* running) {
+Amounts Aggregate(const Fields& spec, std::string_view list) {
   Amounts sum;
-  *running = 0;
   const doc::Value containers = spec.Get("containers");
   if (containers.is_list()) {
     for (const doc::Value& container : containers.as_list()) AddTo(sum, Read(container, list));
-    *running = containers.size();
   }
   const doc::Value init = spec.Get("initContainers");
   if (!init.is_list()) return sum;
@@ -228,12 +227,12 @@ Amounts Aggregate(const Fields& spec, std::string_view list, std::size_t* runnin
     if (container.StringAt("restartPolicy") == "Always") {
       AddTo(sum, own);
       AddTo(sidecars, own);
-      ++*running;
       RaiseTo(peak, sidecars);
     } else {
       Amounts together = own;
       AddTo(together, sidecars);
       RaiseTo(peak, together);
+      for (const auto& [name, amount] : own) ++sum[name].containers;
     }
   }
   RaiseTo(sum, peak);
@@ -257,9 +256,12 @@ void CompletePodResources(Fields& spec) {
       (given_limits == nullptr || given_limits->size() == 0)) {
     return;
   }
-  std::size_t running = 0;
-  const Amounts limits = Aggregate(spec, "limits", &running);
-  const Amounts requests = Aggregate(spec, "requests", &running);
+  const bool defaults_limits = !schema::TargetLacks("PodLevelResourcesFixDefaulting");
+  std::size_t containers = 0;
+  for (const char* list : {"containers", "initContainers"})
+    containers += spec.Get(list).is_list() ? spec.Get(list).size() : 0;
+  const Amounts limits = Aggregate(spec, "limits");
+  const Amounts requests = Aggregate(spec, "requests");
   spec.Edit("resources", false, [&](Fields& resources) {
     const auto complete_limits = [&](auto&& wanted) {
       const doc::Value present = resources.Get("requests");
@@ -282,6 +284,7 @@ void CompletePodResources(Fields& spec) {
       return IsHugePages(name) && request == nullptr;
     });
     const doc::Value pod_limits = resources.Get("limits");
+    if (!defaults_limits && !pod_limits.is_map()) return;
     resources.Edit("requests", true, [&](Fields& list) {
       for (const auto& [name, amount] : requests) {
         if (IsOvercommitted(name) && !list.Has(name)) SetQuantity(list, name, amount.quantity);
@@ -293,7 +296,8 @@ void CompletePodResources(Fields& spec) {
     });
     if (resources.Get("requests").size() == 0) resources.Remove("requests");
     complete_limits([&](std::string_view name, const Amount& amount, const doc::Value* request) {
-      return IsSupported(name) && request != nullptr && amount.containers == running;
+      return defaults_limits && IsSupported(name) && request != nullptr &&
+             amount.containers == containers;
     });
   });
 }
