@@ -105,23 +105,12 @@ base::Result<void> TrustStore::LoadFiles() {
 }
 
 void TrustStore::AddSystemCas() {
-  const std::set<fs::path> files = SystemCaFiles();
-  const fs::path chosen = Setting("SSL_CERT_FILE");
-  // OpenSSL reads a directory on demand if `openssl rehash` has made links named HASH.0 in it.
-  // Parsing its CAs now would be slow, so its links and the distribution's bundle are skipped.
-  std::set<fs::path> hashed;
-  for (const fs::path& file : files) {
-    if (file.extension() == ".0" && file.stem().native().size() == 8 && file != chosen &&
-        hashed.insert(file.parent_path()).second) {
-      X509_STORE_load_path(store_.get(), file.parent_path().c_str());
-    }
-  }
-  const fs::path bundle = DefaultBundle();
-  for (const fs::path& file : files) {
-    std::error_code error;
-    const bool is_read_on_demand = file != chosen && hashed.contains(file.parent_path()) &&
-                                   (file == bundle || fs::is_symlink(file, error));
-    if (!is_read_on_demand) X509_STORE_load_file(store_.get(), file.c_str());
+  const std::string text = SystemCasAsPem();
+  for (std::string_view rest = text; const auto block = functions::DecodePem(rest, &rest);) {
+    const auto* bytes = reinterpret_cast<const unsigned char*>(block->bytes.data());
+    const std::unique_ptr<X509, decltype(&X509_free)> certificate(
+        d2i_X509(nullptr, &bytes, std::ssize(block->bytes)), X509_free);
+    if (certificate != nullptr) X509_STORE_add_cert(store_.get(), certificate.get());
   }
   ERR_clear_error();
 }
