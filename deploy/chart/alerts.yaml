@@ -73,15 +73,13 @@ groups:
           summary: '{{ $labels.kind }} {{ $labels.policy }} ends in an error, so it admits or denies requests without judging them. The log has the error.'
       - alert: PortcullisDenialsRising
         expr: >-
-          sum by (kind, policy) ((portcullis_policy_denials_total unless
-          last_over_time(portcullis_policy_denials_total[1h] offset 10m)) or
-          increase(portcullis_policy_denials_total[10m])) > 20
-          unless sum by (kind, policy) (rate(portcullis_policy_denials_total[10m]))
-          < 5 * sum by (kind, policy) (rate(portcullis_policy_denials_total[1h] offset 1h))
+          sum by (kind, policy_namespace, policy) (increase(portcullis_policy_denials_total[10m])) > 20
+          unless sum by (kind, policy_namespace, policy) (rate(portcullis_policy_denials_total[10m]))
+          < 5 * sum by (kind, policy_namespace, policy) (rate(portcullis_policy_denials_total[1h] offset 1h))
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.kind }} {{ $labels.policy }} has denied more than 20 requests in ten minutes, at five times its rate of an hour ago or more. The log names the objects.'
+          summary: '{{ $labels.kind }} {{ with $labels.policy_namespace }}{{ . }}/{{ end }}{{ $labels.policy }} has denied more than 20 requests in ten minutes, at five times its rate of an hour ago or more. The log names the objects.'
       - alert: PortcullisIdlePolicies
         expr: max(portcullis_idle_policies) > 0
         for: 10m

@@ -180,9 +180,9 @@ void MetricsText::AddPolicies(const std::vector<std::shared_ptr<PolicyCounters>>
         "Requests that a policy denied, by kind, namespace and policy. Audits and dry runs do not "
         "count.");
   for (const auto& policy : policies) {
-    const double count =
-        sum(*policy, [](const Cell& cell) -> const Counter& { return cell.denials; });
-    if (count != 0) Line("", policy->labels_, count);
+    // The series starts at zero, so that Prometheus sees the first denials as an increase.
+    Line("", policy->labels_,
+         sum(*policy, [](const Cell& cell) -> const Counter& { return cell.denials; }));
   }
   Begin("portcullis_policy_excepted_total", "counter",
         "Results that a PolicyException decided, by kind, namespace and policy.");
