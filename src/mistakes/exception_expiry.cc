@@ -1,6 +1,7 @@
 #include "mistakes/exception_expiry.h"
 
 #include <string>
+#include <utility>
 
 #include "doc/path.h"
 #include "go/unix_time.h"
@@ -25,7 +26,7 @@ base::Error UnreadableLabelWarning(const input::Document& exception, bool is_exp
 
 }  // namespace
 
-std::optional<base::Error> ExpiryWarning(const input::Document& exception, std::int64_t now_ns) {
+std::optional<Expiry> ExpiryWarning(const input::Document& exception, std::int64_t now_ns) {
   constexpr std::int64_t kSecondsPerDay = std::int64_t{24} * 60 * 60;
   constexpr std::int64_t kWarningPeriodSeconds = 14 * kSecondsPerDay;
   if (exception.role != input::DocumentRole::kException) return std::nullopt;
@@ -36,7 +37,7 @@ std::optional<base::Error> ExpiryWarning(const input::Document& exception, std::
   std::optional<go::Instant> expiry = decoded.expiry;
   const auto ttl = policy::kyverno::ReadTimeToLive(exception.root, now_seconds);
   if (ttl && !ttl->error.empty() && (time.empty() || ttl->is_meant_to_end))
-    return UnreadableLabelWarning(exception, ttl->is_meant_to_end);
+    return Expiry{UnreadableLabelWarning(exception, ttl->is_meant_to_end)};
   const std::optional<std::int64_t> end = policy::kyverno::KnownEndOfLife(exception.root);
   if (time.empty() && end && *end <= now_seconds + kWarningPeriodSeconds) {
     path = PathOfTtlLabel();
@@ -66,7 +67,7 @@ std::optional<base::Error> ExpiryWarning(const input::Document& exception, std::
     warning.hint =
         "it exempts nothing, but guards the images of the Pods that it admitted: replace those "
         "before you remove it";
-  return warning;
+  return Expiry{std::move(warning), seconds_left > 0};
 }
 
 }  // namespace portcullis::mistakes

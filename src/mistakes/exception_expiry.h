@@ -12,7 +12,14 @@
 
 namespace portcullis::mistakes {
 
-std::optional<base::Error> ExpiryWarning(const input::Document& exception, std::int64_t now_ns);
+struct Expiry {
+  base::Error warning;
+  // True if the exception still works. Such a warning must not fail a run, because it arises
+  // without any change to the repository.
+  bool is_coming = false;
+};
+
+std::optional<Expiry> ExpiryWarning(const input::Document& exception, std::int64_t now_ns);
 
 }  // namespace portcullis::mistakes
 

@@ -112,8 +112,8 @@ class PolicyCheck {
   }
 
   void Expiry() {
-    if (auto warning = ExpiryWarning(document_, around_.now_ns))
-      out_.warnings.push_back(*std::move(warning));
+    if (auto expiry = ExpiryWarning(document_, around_.now_ns))
+      (expiry->is_coming ? out_.reminders : out_.warnings).push_back(std::move(expiry->warning));
   }
 
   void UnknownFields() {

@@ -34,6 +34,8 @@ struct CheckFindings {
   base::ErrorList warnings;
   // A note is about something that an API server will report, although it is no mistake.
   base::ErrorList notes;
+  // A reminder is shown like a warning, but fails no run.
+  base::ErrorList reminders = {};
   bool is_complete = true;  // false if `may_continue` has ended the check
 };
 

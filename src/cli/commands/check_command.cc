@@ -141,6 +141,7 @@ class CheckCheckRun {
                  .config_maps = data_of,
                  .now_ns = RunTime(args_)});
     for (const base::Error& warning : found.warnings) sink_.Warning(warning);
+    for (const base::Error& reminder : found.reminders) sink_.Notice(reminder);
     for (base::Error& note : found.notes) report_.Note(std::move(note));
   }
 

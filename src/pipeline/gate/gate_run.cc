@@ -150,8 +150,9 @@ class ApplyRun {
     if (earlier_ == nullptr) summary_.resources += session_.resources();
     if (LiveCluster* cluster = session_.cluster()) {
       for (const world::PolicySource& source : session_.policies().all()) {
-        if (const auto warning = mistakes::ExpiryWarning(source.document, RunTime(options_)))
-          sink_.Warning(*warning);
+        const auto expiry = mistakes::ExpiryWarning(source.document, RunTime(options_));
+        if (expiry && expiry->is_coming) sink_.Notice(expiry->warning);
+        if (expiry && !expiry->is_coming) sink_.Warning(expiry->warning);
       }
       for (const background::PolicyEntry& entry : cluster->view().catalog->policies()) {
         if (!cluster->Evaluates(entry)) uses_.Exclude(*entry.info);
