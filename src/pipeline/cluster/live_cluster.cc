@@ -19,8 +19,10 @@
 #include "json/json.h"
 #include "kube/reflector.h"
 #include "lookup/blocking_runner.h"
+#include "model/exception.h"
 #include "pipeline/cluster/cluster_version.h"
 #include "pipeline/cluster/kubeconfig.h"
+#include "policy/common/kinds.h"
 #include "report/findings.h"
 #include "report/output.h"
 #include "schema/kubernetes_version.h"
@@ -74,6 +76,29 @@ bool MayMatchGroup(const match::Rule& rule, std::string_view group,
              return one->plural == pattern.resource;
            });
          });
+}
+
+// Returns the cluster's exception without its references to policies that the run was not given, or
+// null if it has no other.
+Value ForGivenPolicies(Value exception, const Inputs& inputs, base::Arena& arena) {
+  std::set<std::uint64_t> given;  // the addresses of the references
+  for (const model::PolicyReference& reference : model::DecodeException(exception).references) {
+    const auto is_named = [&reference](const auto& one) {
+      return policy::FindPolicyKind(one.first.kind) != nullptr &&
+             reference.Names(model::PolicyId::Of(one.first.root));
+    };
+    if (std::ranges::any_of(inputs.policy_documents(), is_named)) given.insert(reference.item.bits());
+  }
+  if (given.empty()) return Value::Null();
+  for (const char* list : {"exceptions", "policyRefs"}) {
+    doc::ListBuilder kept;
+    for (const Value& item : doc::Items(doc::MapAt(exception, "spec"), list)) {
+      if (given.contains(item.bits())) kept.Add(item);
+    }
+    if (!kept.items().empty())
+      exception = doc::SetAt(arena, exception, doc::Path{"spec", list}, kept.Build(arena)).value();
+  }
+  return exception;
 }
 
 }  // namespace
@@ -198,18 +223,22 @@ LiveCluster::StoredObjects LiveCluster::AddDefinitions(Inputs& inputs) {
     if (kind.is_data || (kind.required && !options_.scan.cluster_policies &&
                          (!is_exception || !has_exception_settings)))
       continue;
-    const auto add = [&](const Value& object) {
+    const auto add = [&](Value object) {
       // Skip exceptions in namespaces that are not read. The builder would warn about each one, but
       // what other users have stored is no fault of this run.
       if (is_exception && !settings.Reads(MetadataField(object, "namespace"))) {
         inputs.builder().AddUnreadException(object);
         return true;
       }
+      base::Arena arena;
+      if (is_exception && !options_.scan.cluster_policies) {
+        object = ForGivenPolicies(object, inputs, arena);
+        if (object.is_null()) return true;
+      }
       const auto stored = server::StoreDocument(kind, object, nullptr).object;
       if (stored == nullptr) return true;
       exceptions += is_exception ? 1 : 0;
       if (is_crd) crds.push_back(stored);
-      base::Arena arena;
       // Two API groups have a kind PolicyException. The input's name must identify the document, so
       // it includes the apiVersion.
       inputs.AddClusterText(
