@@ -513,8 +513,13 @@ DocumentStream::Step DocumentStream::ReadYaml(const HeadFilter& filter,
     HideQuotes(text, error.message);
     ShortenRepeated(error);
     error.span.file = file_->path;
-    const std::optional<doc::Value> lenient =
+    std::optional<doc::Value> lenient =
         file_->may_repeat_keys ? ObjectWithLastKeys(text, *arena_, options, error) : std::nullopt;
+    // In a policy or exception, the lost value may be a rule. Such a document is still read if a
+    // search has found it among manifests, or if a tool has made it.
+    if (lenient && !file_->from_folder && !file_->text && file_->spool == nullptr &&
+        IsPolicyRole(RoleOf(lenient->StringAt("apiVersion"), lenient->StringAt("kind"))))
+      lenient.reset();
     Report(lenient ? Severity::kWarning : Severity::kError, std::move(error));
     file_has_object_ = true;
     if (!lenient) return Step::kGoOn;

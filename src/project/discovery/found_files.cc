@@ -336,11 +336,8 @@ FoundFiles::Sorted FoundFiles::Sort(std::vector<input::InputFile>& files, InputU
   for (input::InputFile& file : files) {
     path.assign(FolderOf(file.path)).append("/").append(file.path, file.path.rfind('/') + 1);
     file.kustomized = graph_.IsListed(path);
-    // In a file that `apply` is given by name, a repeated key is an error. A pipe usually
-    // carries the output of a chart, which the user may be unable to change.
-    const bool is_named = !file.from_folder && file.spool == nullptr;
-    file.may_repeat_keys = (options_.validates || (options_.IsLenient() && !is_named)) &&
-                           use == InputUse::kResources && !file.kustomized;
+    // kubectl takes the last value of a repeated key, but Kustomize refuses the file.
+    file.may_repeat_keys = use != InputUse::kPolicies && !file.kustomized;
     if (file.from_folder) {
       if (included.contains(path)) {
         record_.Add(use, file.path, InputState::kSkipped, "replaced by the built kustomization");

@@ -66,8 +66,8 @@ struct SearchOptions {
   // A command that does not go through all of them leaves this unset, and gets the first.
   std::optional<std::size_t> policy_version = std::nullopt;
 
-  // Whether to take what kubectl and Flux take, although YAML and Kustomize do not: a repeated key,
-  // and a kustomization that lists a file outside its directory.
+  // Whether to take what Flux takes, although Kustomize does not: a kustomization that lists a file
+  // outside its directory.
   bool IsLenient() const { return validates || gitops; }
 };
 
