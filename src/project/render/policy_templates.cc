@@ -17,12 +17,18 @@
 namespace portcullis::project {
 namespace {
 
+// Returns true for ValidatingPolicy and the other policies of policies.kyverno.io.
+bool IsCelKind(std::string_view kind) { return kind.ends_with("ingPolicy"); }
+
+bool IsClassicKind(std::string_view kind) {
+  return input::RoleOf("kyverno.io/v1", kind) == input::DocumentRole::kKyvernoPolicy;
+}
+
 // Returns true for the kind of a policy, binding or exception. The API version is ignored, because
 // templates often compute it.
 bool IsKindOfPolicy(std::string_view kind) {
-  // The last test is for ValidatingPolicy and the other kinds of policies.kyverno.io.
   return input::IsPolicyRole(input::RoleOf("admissionregistration.k8s.io/v1", kind)) ||
-         input::IsPolicyRole(input::RoleOf("kyverno.io/v1", kind)) || kind.ends_with("ingPolicy");
+         input::IsPolicyRole(input::RoleOf("kyverno.io/v1", kind)) || IsCelKind(kind);
 }
 
 // Returns true if the template `text` has a policy that its rendered `output` lacks. A template
@@ -35,8 +41,15 @@ bool HasIdlePolicies(const std::string& file, std::string_view text, std::string
   const std::multiset<std::string_view> rendered = KindsInTemplate(output);
   if (written.empty())
     return output.empty() && input::HasManifestExtension(file) && !HoldsNothing(text);
+  // A template may offer a policy either as a classic or as a CEL kind, and render one of the two.
+  const auto is_offered_otherwise = [&](std::string_view kind) {
+    return std::ranges::any_of(rendered, [kind](std::string_view other) {
+      return (IsClassicKind(kind) && IsCelKind(other)) || (IsCelKind(kind) && IsClassicKind(other));
+    });
+  };
   return std::ranges::any_of(written, [&](std::string_view kind) {
-    return IsKindOfPolicy(kind) && rendered.count(kind) < written.count(kind);
+    return IsKindOfPolicy(kind) && rendered.count(kind) < written.count(kind) &&
+           (rendered.contains(kind) || !is_offered_otherwise(kind));
   });
 }
 
