@@ -50,7 +50,7 @@ class ClusterSchemaMerge : public testing::Test {
     const schema::ClusterSchema found =
         schema::OpenApiDocument::Find(*document, {"g", "v1"}, "Thing");
     return Merge(*found.root, R"({"f":)" + live + "}", R"({"f":)" + patch + "}",
-                 {.checks_live = false});
+                 {});
   }
 
   static std::string ListOfItems(const std::string& keywords) {

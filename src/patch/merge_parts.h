@@ -197,9 +197,7 @@ class Overlay {
 inline constexpr int kMaxTypedDepth = 1000;
 
 struct TypedCheckOptions {
-  bool allow_duplicates = false;  // items of equal keys: tolerated in live objects
-  bool null_is_absent = true;     // JSON null fits everything; CEL's null fits nothing
-  bool allow_undeclared = false;  // a newer server may have put such fields into a live object
+  bool null_is_absent = true;  // JSON null fits everything; CEL's null fits nothing
 };
 
 // All errors as one text, `PATH: REASON` or `errors:` and a line for each; empty if there are none.

@@ -178,8 +178,7 @@ MergeResult ApplyConfiguration(base::Arena& arena, const schema::Schema& schema,
                                const MergeOptions& options) {
   MergeResult result;
   const TypeRef root = TypeRef::Of(&schema);
-  std::string error =
-      CheckTyped(arena, root, patch, {.allow_duplicates = false, .null_is_absent = false});
+  const std::string error = CheckTyped(arena, root, patch, {.null_is_absent = false});
   if (!error.empty()) {
     result.error = "failed to convert patch object to typed object: " + error;
     return result;
@@ -192,12 +191,6 @@ MergeResult ApplyConfiguration(base::Arena& arena, const schema::Schema& schema,
       if (&path != &atomics.front()) result.error += ", ";
       result.error += path;
     }
-    return result;
-  }
-  if (options.checks_live)
-    error = CheckTyped(arena, root, live, {.allow_duplicates = true, .allow_undeclared = true});
-  if (!error.empty()) {
-    result.error = "failed to convert original object to typed object: " + error;
     return result;
   }
   Merger merger(arena, options);

@@ -29,8 +29,6 @@ struct MergeOptions {
   bool replace_atomics = false;  // as server-side apply: atomic parts are replaced, not refused
   // Lists without items stay lists; in the API server they are nil slices, which become null.
   bool keep_empty_lists = false;
-  // Whether a value of the live object that contradicts the schema is an error.
-  bool checks_live = true;
   // The schema stands in for one that is not known. A list that it does not describe may then have
   // keys, so a patch that lacks one of its items is refused instead of replacing it.
   bool is_schema_partial = false;

@@ -77,7 +77,7 @@ class Checker {
     // here what stands before the field in alphabetical order is still looked at.
     const doc::MapEntry* undeclared = nullptr;
     for (const doc::MapEntry& entry : value.as_map()) {
-      if (!options_.allow_undeclared && TypeOf(atom, entry).kind == TypeRef::Kind::kNothing &&
+      if (TypeOf(atom, entry).kind == TypeRef::Kind::kNothing &&
           (undeclared == nullptr || entry.key.as_string() < undeclared->key.as_string())) {
         undeclared = &entry;
       }
@@ -119,7 +119,7 @@ class Checker {
           return Add("element " + std::to_string(index) + ": " + why);
         }
         step = key.ToString();
-        if (!options_.allow_duplicates && !seen.Add(std::move(key))) {
+        if (!seen.Add(std::move(key))) {
           Add("duplicate entries for key " + step);
         }
       }

@@ -335,7 +335,6 @@ AppliedMutation ApplyObject(base::Arena& arena, const doc::Value& value, const d
   patch::MergeOptions options;
   options.replace_atomics = how.replace_atomics;
   options.keep_empty_lists = how.keep_empty_lists;
-  options.checks_live = !of_cluster.is_published;
   options.is_schema_partial = !of_cluster.problem.empty();
   patch::MergeResult merged =
       patch::ApplyConfiguration(arena, *type, object, patch.Build(arena), options);
