@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "baseline/check_reads.h"
 #include "doc/accessors.h"
 #include "doc/edit.h"
 #include "pipeline/session/validation_results.h"
@@ -55,6 +56,22 @@ bool MentionsPath(const project::RuleTerms& terms, doc::PathView path) {
   });
 }
 
+// Returns a value that the Pod Security Standards allow in a field that they read.
+Value AllowedByPodSecurity(const doc::Path& path) {
+  const std::string_view key = path.back().key;
+  const std::string_view parent = path.size() > 1 ? path[path.size() - 2].key : std::string_view();
+  if (parent == "add") return Value::String("NET_BIND_SERVICE");
+  if (parent == "drop") return Value::String("ALL");
+  if (parent == "annotations") return Value::String("runtime/default");
+  if (parent == "seLinuxOptions" || key == "host") return Value::String("");
+  if (key == "type") return Value::String("RuntimeDefault");
+  if (key == "name") return Value::String("kernel.shm_rmid_forced");  // of a sysctl
+  if (key == "procMount") return Value::String("Default");
+  if (key == "mountMode") return Value::String("ReadOnly");
+  if (key == "hostPort" || key == "runAsUser") return Value::Int(key == "runAsUser" ? 1 : 0);
+  return Value::Bool(key == "runAsNonRoot");
+}
+
 class UnknownValues {
  public:
   UnknownValues(Session& session, const input::Document& document,
@@ -81,6 +98,9 @@ class UnknownValues {
     }
     Session::Trial trial = session_.TrialOf(*row.policy);
     trial.created_kind = report::CreatedKindOf(row);
+    if (is_finding && terms.Mentions("podSecurity")) {
+      if (const UnknownField* field = ProbePodSecurity(row, trial)) return field;
+    }
     return Probe(
         trial, terms, [&](std::span<const ResultRow> rows) { return !KeepsVerdict(rows, row); },
         is_finding ? &row : nullptr);
@@ -123,6 +143,40 @@ class UnknownValues {
     return candidate;
   }
 
+  std::span<const ResultRow> Evaluate(const Value& object, const Session::Trial& trial) {
+    input::Document changed = document_;
+    changed.root = object;
+    results_.Reset();
+    return session_.Try(changed, trial, results_).answer.rows;
+  }
+
+  Value With(const Value& object, const UnknownField& field, const Value& candidate) {
+    const std::optional<Value> value = Fit(field, candidate);
+    return value ? doc::SetAt(values_, object, field.path, *value).value_or(object) : object;
+  }
+
+  // Gives each unknown field that a `podSecurity` rule reads an allowed value. Returns one of those
+  // fields if the rule then no longer fails, or null.
+  const UnknownField* ProbePodSecurity(const ResultRow& row, const Session::Trial& trial) {
+    const world::PolicySource* source = session_.policies().Find(row.policy->span);
+    if (source == nullptr) return nullptr;
+    const baseline::Check check{.rule = std::string(row.rule), .kind = std::string(document_.kind)};
+    const std::vector<doc::Path> read =
+        baseline::ReadsOf(source->document.root, check).object.PlacesIn(document_.root).leaves;
+    values_.Reset();
+    Value allowed = document_.root;
+    const UnknownField* first = nullptr;
+    for (const UnknownField& field : fields_) {
+      const auto holds_field = [&field](const doc::Path& leaf) {
+        return std::ranges::starts_with(field.path, leaf);
+      };
+      if (std::ranges::none_of(read, holds_field)) continue;
+      allowed = With(allowed, field, AllowedByPodSecurity(field.path));
+      if (first == nullptr) first = &field;
+    }
+    return first != nullptr && !KeepsVerdict(Evaluate(allowed, trial), row) ? first : nullptr;
+  }
+
   // Tries candidate values in the unknown fields that the rule mentions. Returns a field whose
   // value changes the results, or null.
   const UnknownField* Probe(const Session::Trial& trial, const project::RuleTerms& terms,
@@ -135,28 +189,18 @@ class UnknownValues {
     for (const UnknownField& field : fields_) {
       if (MentionsField(terms, field.path)) mentioned.push_back(&field);
     }
-    const auto evaluate = [&](const Value& object) {
-      input::Document changed = document_;
-      changed.root = object;
-      results_.Reset();
-      return session_.Try(changed, trial, results_).answer.rows;
-    };
-    const auto with = [&](const Value& object, const UnknownField& field, const Value& candidate) {
-      const std::optional<Value> value = Fit(field, candidate);
-      return value ? doc::SetAt(values_, object, field.path, *value).value_or(object) : object;
-    };
     for (const Value& candidate : candidates) {
       values_.Reset();
       Value all = document_.root;
       for (const UnknownField* field : mentioned) {
-        const Value one = with(document_.root, *field, candidate);
+        const Value one = With(document_.root, *field, candidate);
         if (one.bits() == document_.root.bits()) continue;
-        const std::span<const ResultRow> rows = evaluate(one);
+        const std::span<const ResultRow> rows = Evaluate(one, trial);
         if (differs(rows) || (finding != nullptr && MovesToUnknown(rows, *finding, *field)))
           return field;
-        all = with(all, *field, candidate);
+        all = With(all, *field, candidate);
       }
-      if (mentioned.size() > 1 && differs(evaluate(all))) return mentioned.front();
+      if (mentioned.size() > 1 && differs(Evaluate(all, trial))) return mentioned.front();
     }
     return nullptr;
   }
