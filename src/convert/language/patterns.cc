@@ -132,7 +132,7 @@ class PatternTranslator {
       return Then(scope_.FillText(entry.key), [&](const Case& key) {
         if (!key.shape.is_plain)
           job_.Decline("a variable in a key could hold a wildcard or anchor",
-                       "read the key in a `deny` condition instead");
+                       "read the key in `preconditions`, or in a validation's `deny`");
         return Member(map, key.value);
       });
     }
@@ -342,7 +342,7 @@ class PatternTranslator {
 
   Expr DeclineComputed() {
     job_.Decline("a variable in a pattern could hold operators or wildcards",
-                 "compare the two values in a `deny` condition instead");
+                 "compare the two values in `preconditions`, or in a validation's `deny`");
     return Bool(false);
   }
 

@@ -610,7 +610,7 @@
   peer: Kyverno never shows that request to the policy, and so admits any debug container
   what: If a ValidatingPolicy or ImageValidatingPolicy matches updates of Pods and reads `ephemeralContainers`, Portcullis [also applies it to `kubectl debug`](policies.md#what-a-rule-for-pods-does-not-see), unless it demands what no debug container can have
   reason: No other request can add such a container, so the policy would not check what it says
-  advice: Give your debug containers a profile that complies, as with `kubectl debug --profile restricted`
+  advice: Give your debug containers a profile that complies, as with `kubectl debug --profile restricted`, and add further fields with `--custom`
   directions: [denies-more, other-message]
   policy: rule.family == 'cel' && rule.checksDebugging
   request: m.request.?subresource.orValue('') == 'ephemeralcontainers'
