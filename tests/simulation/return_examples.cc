@@ -70,6 +70,24 @@ void AnUnchangedTriggerCarriesOn(PromiseCluster& c) {
     Expect(TriggerUidOf(c.Find(object.Key())) == c.Uid(kFirstTeam.Key()));
 }
 
+// The rule has stopped wanting the data before the trigger is replaced.
+void DataThatNoRuleWantsOutlastsAReplacement(PromiseCluster& c) {
+  const std::vector<Manifest> data = {kClaim, kPassword};
+  c.Apply({.objects = {kClaim, kPassword, kOwnerBinding}});
+  c.AddTrigger("a");
+  c.Rest();
+  const Names before = c.Identities(data);
+  c.Apply({.objects = {kOwnerBinding}});
+  c.Rest();
+  c.RemoveTrigger("a");
+  c.AddTrigger("a");
+  c.Restart();
+  c.Rest();
+  Expect(c.Identities(data) == before);
+  c.RemoveTrigger("a");
+  Expect(c.RunUntil([&c] { return !c.Has(kClaim.Key()) && !c.Has(kPassword.Key()); }, 20 * kMinute));
+}
+
 enum class Difference : std::uint8_t { kContent, kRequester, kLeader };
 
 void AnyOtherTriggerOfThatNameWaitsForOneCommand(PromiseCluster& c, Difference difference) {
@@ -142,6 +160,7 @@ void ACustomResourceBesideItsDeletedTriggerRaisesNoAlert(PromiseCluster& c) {
 void RunReturnExamples() {
   Try<TheDataOfADeletedTriggerWaitsButItsAccessEnds>(ClusterWide());
   Try<AnUnchangedTriggerCarriesOn>(ClusterWide().Seeds(5));
+  Try<DataThatNoRuleWantsOutlastsAReplacement>(ClusterWide());
   for (const Difference one : {Difference::kContent, Difference::kRequester, Difference::kLeader})
     Try<AnyOtherTriggerOfThatNameWaitsForOneCommand>(ClusterWide(), one);
   Try<ALookAlikeThatComesTooLateInheritsNothing>(Classic());
