@@ -77,7 +77,15 @@ Certainty Inherits(const Timeline& past, const Value& object, const Value& trigg
   const auto carries_on = [&](const Moment& moment) {
     return is_unchanged(moment) && past.IsWantedFor(trigger, object, moment);
   };
+  // A trigger is compared with the last version that its rules have seen.
+  const auto has_last_version = [&](const Moment& moment) {
+    const auto found = moment.objects.find(KeyOfObject(predecessor));
+    return found == moment.objects.end() || UidOf(found->second) != UidOf(predecessor) ||
+           FieldsOf(found->second) == FieldsOf(past.EndOf(predecessor)->before);
+  };
+  const std::uint64_t settled = past.HasTrouble(gone - kFewSeconds, gone) ? 0 : gone - kFewSeconds;
   return created < deadline && !HasLostNamespace(past, trigger, seen) &&
+                 std::ranges::all_of(past.Between(settled, gone), has_last_version) &&
                  !past.MayChangeLeader(gone, seen) &&
                  past.IsWantedFor(predecessor, object, past.Between(gone, gone).front()) &&
                  std::ranges::all_of(past.Between(created + 1, seen), carries_on)
