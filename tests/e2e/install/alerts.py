@@ -68,6 +68,22 @@ def fires_alone(healthy, alert, pattern, faulty):
     return {"interval": "1m", "input_series": series, "promql_expr_test": [firing]}
 
 
+def check_tenants_apart(promtool, test):
+    name = 'portcullis_policy_denials_total{{kind="Policy",policy_namespace="{}",policy="same"}}'
+    steady_and_rising = {name.format("a"): "0+600x120", name.format("b"): "0+0x80 0+30x40"}
+    one_each = {name.format(number): "0+0x85 1+0x35" for number in range(25)}
+    for what, alert, series in (
+        ("one tenant's steady denials hide no other's rise", "PortcullisDenialsRising", steady_and_rising),
+        ("single denials of many tenants are no rise", None, one_each),
+    ):
+        case = fires_alone([], alert, "$", "")
+        case["input_series"] = [{"series": key, "values": values} for key, values in series.items()]
+        case["promql_expr_test"][0]["expr"] = 'group by (alertname) (ALERTS{alertstate="firing",alertname=~".*Denials.*"})'
+        test.write_text(json.dumps({"rule_files": [str(RULES)], "tests": [case]}))
+        status, output, errors = run([promtool, "test", "rules", test])
+        check(what, status == 0, output + errors)
+
+
 def check_renamed_counters(promtool, test, rules):
     """Kubernetes 1.37 serves the counters of failed calls as *_count, 1.38 also as *_total, and later versions only so."""
     [alert] = [rule["expr"] for rule in rules if rule["alert"] == "PortcullisCallsFailing"]
@@ -143,11 +159,13 @@ def check_rules(replica):
             "1+0x20 _x12 1+0x30 _x14 1+0x40",
         )
     denials = FAULTS["PortcullisDenialsRising"][0]
-    cases["a policy's first denials are a rise"] = ("PortcullisDenialsRising", denials, "_x85 40+0x35")
+    cases["a policy's first denials are a rise"] = ("PortcullisDenialsRising", denials, "0+0x85 40+0x35")
+    cases["an old total at the first scrape is none"] = (None, denials, "_x85 40+0x35")
     cases["a steady stream of denials is none"] = (None, denials, "0+60x120")
     cases["nor are a few denials"] = (None, denials, "0+0x80 0+1x40")
     for what, case in cases.items():
         test.write_text(json.dumps({"rule_files": [str(RULES)], "tests": [fires_alone(healthy, *case)]}))
         status, output, errors = run([promtool, "test", "rules", test])
         check(what, status == 0, output + errors)
+    check_tenants_apart(promtool, test)
     check_renamed_counters(promtool, test, rules)
