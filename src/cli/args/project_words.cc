@@ -133,7 +133,7 @@ project::EnvironmentPaths PathsOfEnvironments(const project::Config& config,
   project::EnvironmentPaths paths{.is_chosen = !chosen.empty()};
   for (const auto& [name, own] : config.environments) {
     for (const Setting& setting : own) {
-      const std::string& key = setting.key->name;
+      const std::string_view key = setting.key->name;
       if (key == "resources")
         (name == chosen ? paths.own_resources : paths.other_resources).append_range(setting.values);
       if ((key == "policies" || key == "exceptions") && name != chosen)
