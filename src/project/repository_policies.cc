@@ -8,12 +8,11 @@
 namespace portcullis::project {
 
 PolicyChoice& RepositoryReader::ChoosePolicies(std::span<const std::string> paths,
-                                               std::span<const input::InputFile> files,
                                                std::vector<input::Document> documents) {
   std::set<std::string_view> dropped;
   for (const input::Document& document : documents) dropped.insert(document.input);
   PolicyChoice& choice = policy_choices_.emplace_back(
-      paths, files, std::move(documents), options_, graph_, found_.origins(),
+      paths, std::move(documents), options_, graph_, found_.origins(),
       options_.render ? &policy_releases_.back() : nullptr);
   for (const ChosenDocument& one : choice.chosen()) {
     dropped.erase(one.document.input);

@@ -48,9 +48,8 @@ class RepositoryReader {
   void ReusePipesOf(const RepositoryReader& earlier) { earlier_pipes_ = earlier.pipes_; }
 
   // Decides which of the documents count, and how their releases change them. `documents` are
-  // those of `files`, which the last call of Expand has returned for the policies at `paths`.
+  // those of the files that the last call of Expand has returned for the policies at `paths`.
   PolicyChoice& ChoosePolicies(std::span<const std::string> paths,
-                               std::span<const input::InputFile> files,
                                std::vector<input::Document> documents);
   // Returns what PolicyChoice::versions returns for the last choice.
   std::vector<std::vector<std::string>> PolicyVersions() const;

@@ -112,6 +112,20 @@ TEST_F(SystemCasTest, AHashedDirectoryKeepsItsOtherFiles) {
   ExpectTrust(plain, true);
 }
 
+TEST_F(SystemCasTest, AFileMayHaveSeveralCasAndADamagedBlock) {
+  const std::string first = WriteCa("hashed/other.pem", Subject::kServer);
+  char name[16];
+  std::snprintf(name, sizeof name, "%08lx.0", X509_subject_name_hash(ReadCertificate(first).get()));
+  fs::create_symlink(root_ / "hashed/other.pem", root_ / "hashed" / name);
+  const std::string pair[] = {WriteCa("pair.pem"), MakeCertificate(Subject::kAuthority)};
+  std::ofstream(root_ / "pair.pem", std::ios::app)
+      << "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
+      << pair[1];
+  fs::create_symlink(root_ / "pair.pem", root_ / "hashed/pair.pem");
+  Choose(root_ / "missing", root_ / "hashed");
+  for (const std::string& pem : pair) ExpectTrust(pem, true);
+}
+
 TEST_F(SystemCasTest, EachVariableReplacesOnlyItsOwnDefault) {
   const std::string own = WriteCa("own.pem");
   Choose(root_ / "missing", "/etc/ssl/certs:/etc/pki/tls/certs");

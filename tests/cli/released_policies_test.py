@@ -64,8 +64,10 @@ class OneRelease(Released):
             [application(path="policies", helm={"valueFiles": ["../clusters/strict.yaml"]})],
         ):
             self.write("clusters/release.yaml", *deployers)
-            for words in "", "-r .", "policies clusters/release.yaml":
-                self.cli(f"apply {words}", 1, "fail: 1", "web changes ValidatingPolicy p", absent="is not a policy,")
+            for words in "", "-r .":
+                self.cli(f"apply {words}", 1, "fail: 1", "web changes ValidatingPolicy p")
+            named_too = "apply policies clusters/release.yaml"
+            self.cli(named_too, 2 if values in deployers else 1, "fail: 1", "web deploys policies with values", absent="web is not")
 
     def test_a_chart_may_need_the_values_of_its_release(self):
         self.chart("policies", validating("p", '{{ required "no rule" .Values.rule }}'))
@@ -239,7 +241,7 @@ class SeveralClusters(Released):
         self.cli("apply -e waivers --environment dev", 0)
         self.cli("apply -e waivers --environment prod", 1, "fail: 1")
         self.write("apps/pod.yaml", pod())
-        self.cli("apply -e waivers -r .", 3, absent="among the resources exempt")
+        self.cli("apply -e waivers -r .", 0, absent="among the resources exempt")
 
     def test_destinations_tell_clusters_apart(self):
         self.write("policies/p.yaml", HOST_PID)
@@ -295,7 +297,7 @@ class Environments(Released):
             if render:
                 self.listing("p.yaml", "dev/all.yaml")
             self.write("portcullis.yaml", CONFIG | {"render": render, "environments": environments})
-            self.assertEqual(self.verdicts("apply --environment dev"), [("no-ipc", "web", "fail")])
+            self.assertEqual(self.verdicts("apply --environment dev"), [("no-ipc", "web", "fail"), ("p", "web", "skip")])
             self.assertEqual(self.verdicts("apply --environment prod"), [("p", "web", "fail")])
             self.assertEqual(self.verdicts("apply -r apps"), [("no-ipc", "web", "fail"), ("p", "web", "fail")])
 
@@ -312,22 +314,22 @@ class BuiltWarnings(Released):
 
     def test_a_warning_names_its_policy_and_source(self):
         line = self.read("policies/typo.yaml").rpartition("expression")[0].count("\n") + 1
-        self.cli("check", 1, f"policies/typo.yaml:{line}:", "in ValidatingPolicy typo", absent="(rendered)")
+        self.cli("check --strict", 1, f"policies/typo.yaml:{line}:", "in ValidatingPolicy typo", absent="(rendered)")
 
     def test_an_entry_accepts_only_its_own_mistake(self):
-        self.cli("check --baseline b.yaml --update-baseline", 0)
-        self.cli("check --baseline b.yaml", 0)
+        self.cli("check --strict --baseline b.yaml --update-baseline", 0)
+        self.cli("check --strict --baseline b.yaml", 0)
         for name, field in ("typo", "hostNetwrk"), ("other", "hostPid"):
             self.mistake(name, field)
-            self.cli("check --baseline b.yaml", 1)
+            self.cli("check --strict --baseline b.yaml", 1)
 
     def test_an_entry_of_0_10_is_accepted_and_narrowed(self):
         entry = {"path": "policies (rendered)", "code": "unknown-field", "field": "spec.validations[0].expression"}
-        self.write("b.yaml", {"version": 4, "findings": [], "warnings": [entry | {"command": "check"}]})
-        self.cli("check --baseline b.yaml", 0)
+        self.write("b.yaml", {"version": 4, "findings": [], "warnings": [entry | {"command": "check --strict"}]})
+        self.cli("check --strict --baseline b.yaml", 0)
         self.write("clusters/release.yaml", flux("./policies", commonMetadata={"annotations": {"a": "b"}}))
-        self.cli("check --baseline b.yaml", 0)
-        self.cli("check --baseline b.yaml --update-baseline", 0)
+        self.cli("check --strict --baseline b.yaml", 0)
+        self.cli("check --strict --baseline b.yaml --update-baseline", 0)
         self.assertEqual([entry["object"] for entry in yaml.safe_load(self.read("b.yaml"))["warnings"]], ["ValidatingPolicy/typo"])
         self.mistake("typo", "hostNetwrk")
-        self.cli("check --baseline b.yaml", 1)
+        self.cli("check --strict --baseline b.yaml", 1)

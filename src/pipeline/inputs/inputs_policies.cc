@@ -14,6 +14,7 @@
 
 namespace portcullis::pipeline {
 
+using input::DocumentRole;
 using project::InputState;
 using project::InputUse;
 using world::Given;
@@ -21,7 +22,7 @@ using world::Given;
 std::vector<input::Document> Inputs::ReadPolicies(std::span<const std::string> paths) {
   std::vector<input::Document> written = ReadWritten(paths, InputUse::kPolicies);
   const input::DocumentStream& stream = *streams_.back();
-  choice_ = &reader_.ChoosePolicies(paths, stream.files(), std::move(written));
+  choice_ = &reader_.ChoosePolicies(paths, std::move(written));
   undeployed_.Use(*choice_);
   sink_.SetPlacer(std::bind_front(&project::BuiltPolicies::PointToSource, &reader_.built_policies()));
   std::vector<input::Document> documents;
@@ -143,7 +144,7 @@ void Inputs::RecordPolicies() {
     record().Add(InputUse::kPolicies, document.input, state,
                  state == InputState::kSkipped ? "not a policy" : "");
     if (state == InputState::kSkipped && given == Given::kPolicyBundle &&
-        document.role != DocumentRole::kToolConfig)
+        document.role != DocumentRole::kToolConfig && !choice_->DeploysPolicies(document))
       extras.push_back(std::string(document.kind) + " " + std::string(document.name()));
   }
   if (extras.empty()) return;

@@ -50,14 +50,7 @@ std::set<std::string> UndeployedFiles::PathsInUse(const std::string& repository)
     from.input = file.path;
     add_sources(SourcesOfTemplate(from, FileText(file.path), index_));
   }
-  for (const std::string& argument : arguments_) {
-    if (argument == "-" || (Exists(argument) && !IsFile(argument))) continue;
-    input::Diagnostics reported;  // by whoever has read the files
-    for (const input::InputFile& file : input::ExpandPaths({&argument, 1}, &reported)) {
-      if (!file.from_folder) parts.insert(file.path);
-    }
-  }
-  std::set<std::string> resolved;
+  std::set<std::string> resolved = NamedFilesIn(arguments_);
   for (const std::string& part : parts) resolved.insert(AbsolutePath(part));
   return resolved;
 }

@@ -110,6 +110,18 @@ std::optional<std::string> EmptyDirectoryOf(const std::string& path, const Searc
   return wildcard == std::string::npos ? path : path.substr(0, path.rfind('/', wildcard) + 1) + ".";
 }
 
+std::set<std::string> NamedFilesIn(std::span<const std::string> arguments) {
+  std::set<std::string> files;
+  for (const std::string& argument : arguments) {
+    if (argument == "-" || (Exists(argument) && !IsFile(argument))) continue;
+    input::Diagnostics reported;  // by whoever reads the files
+    for (const input::InputFile& file : input::ExpandPaths({&argument, 1}, &reported)) {
+      if (!file.from_folder) files.insert(AbsolutePath(file.path));
+    }
+  }
+  return files;
+}
+
 void InputPaths::Add(std::span<const std::string> arguments) {
   for (const std::string& argument : arguments) {
     if (argument == "-") continue;

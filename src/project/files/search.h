@@ -100,6 +100,9 @@ bool NamesNoFile(const std::string& path, const SearchOptions& search);
 // of a manifest.
 std::optional<std::string> EmptyDirectoryOf(const std::string& path, const SearchOptions& search);
 
+// Returns the absolute paths of the files that the arguments name themselves or with a glob.
+std::set<std::string> NamedFilesIn(std::span<const std::string> arguments);
+
 constexpr std::uint64_t kLargestIndexedFile = std::uint64_t{8} << 20;
 
 // Files and directories from the command line, as absolute paths.

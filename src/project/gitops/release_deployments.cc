@@ -3,9 +3,26 @@
 #include <algorithm>
 
 #include "input/source_names.h"
+#include "project/gitops/release_fields.h"
 #include "project/gitops/release_renderer.h"
+#include "yaml/yaml.h"
 
 namespace portcullis::project {
+namespace {
+
+bool HasEdits(const ReleasePlan::Chart& chart) {
+  base::Arena arena;
+  const auto has_values = [&arena](const std::string& text) {
+    return !IsEmptyField(yaml::Parse(text, arena).value_or(doc::Value::Null()));
+  };
+  const auto sets_value = [](const std::string& flag) { return flag.starts_with("--set"); };
+  return chart.default_values || !chart.post_renderers.empty() ||
+         !chart.options.values_files.empty() ||
+         std::ranges::any_of(chart.options.values, has_values) ||
+         std::ranges::any_of(chart.options.flags, sets_value);
+}
+
+}  // namespace
 
 void ReleaseRenderer::AddDeployments(const Round& round, Output& output) {
   std::map<const Build*, std::string> keys;
@@ -23,6 +40,7 @@ void ReleaseRenderer::AddDeployments(const Round& round, Output& output) {
       Deployment& of_chart = output.deployments.emplace_back(of_paths);
       of_chart.is_chart = true;
       of_chart.chart = chart.directory;
+      of_chart.has_edits = HasEdits(chart);
       add_build(*build++, of_chart);
     }
     if (plan.paths.empty() && !plan.charts.empty()) continue;
@@ -32,6 +50,7 @@ void ReleaseRenderer::AddDeployments(const Round& round, Output& output) {
     }
     for (const ReleasePlan::Path& path : plan.paths) {
       of_paths.parts.insert_range(path.parts);
+      of_paths.has_edits = of_paths.has_edits || !path.edits.empty();
       if (const Build* own = *build++; own != nullptr) {
         add_build(own, of_paths);
       } else {

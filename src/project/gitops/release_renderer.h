@@ -97,6 +97,7 @@ class ReleaseRenderer {
     bool is_chart = false;
     std::string chart = {};             // the absolute directory of a local chart
     std::set<std::string> parts = {};  // as in ReleasePlan::Path
+    bool has_edits = false;             // the release has values or patches of its own
     // False if a build has failed, or if the release could not be planned.
     bool is_rendered = true;
     // The rendered texts, and the files that are deployed as they are written.

@@ -59,7 +59,7 @@ void BuiltPolicies::PointToSource(base::Error& problem) {
   const Policy* policy = Find(problem);
   if (policy == nullptr) return;
   const input::Document& document = policy->document;
-  problem.hint.append(problem.hint.empty() ? "in " : "; in ")
+  problem.hint.append(problem.hint.empty() ? "in " : "\n    in ")
       .append(document.kind)
       .append(" ")
       .append(document.name());

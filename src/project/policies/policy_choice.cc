@@ -65,7 +65,6 @@ std::string NameOfCluster(const PolicyInstallation& first) {
 }  // namespace
 
 PolicyChoice::PolicyChoice(std::span<const std::string> paths,
-                           std::span<const input::InputFile> files,
                            std::vector<input::Document> plain, const SearchOptions& options,
                            Graph& graph, Origins& origins, PolicyReleases* releases)
     : options_(options),
@@ -83,9 +82,7 @@ PolicyChoice::PolicyChoice(std::span<const std::string> paths,
     chosen_ = DocumentsOf({});
     return;
   }
-  for (const input::InputFile& file : files) {
-    if (!file.from_folder && !file.text) named_.insert(AbsolutePath(file.path));
-  }
+  named_ = NamedFilesIn(paths);
   for (const std::string& path : releases_->origins().targets.paths())
     graph_.CollectParts(path, built_parts_);
   for (const PolicyDeployment& deployment : releases_->deployments())
@@ -327,27 +324,37 @@ bool PolicyChoice::DeploysPolicies(const input::Document& document) const {
   });
 }
 
-base::ErrorList PolicyChoice::Notes() const {
+std::string PolicyChoice::Describe(const Effect& effect) const {
   constexpr std::size_t kMostNames = 3;
+  if (!effect.deployment->is_rendered)
+    return "was not rendered, so its policies count as they are written";
+  std::set<std::string> changed;
+  for (const input::Document* plain : effect.replaced) changed.insert(TitleOf(*plain));
+  for (const ChosenDocument& one : effect.documents) {
+    if (IsUnchanged(one)) changed.erase(TitleOf(one.document));
+  }
+  for (const ChosenDocument& one : effect.documents) {
+    if (!IsUnchanged(one)) changed.insert(TitleOf(one.document));
+  }
+  if (!changed.empty())
+    return "changes " + base::JoinSome(changed | std::ranges::to<std::vector>(), kMostNames);
+  // If the release is among the policy inputs, the plain documents have its changes already.
+  const auto is_released = [this](const input::Document* plain) {
+    return releases_->origins().released.contains(plain->input);
+  };
+  return effect.deployment->has_edits && std::ranges::any_of(effect.replaced, is_released)
+             ? "deploys policies with values or patches of its own"
+             : "";
+}
+
+base::ErrorList PolicyChoice::Notes() const {
   base::ErrorList notes;
   for (const Effect* effect : cluster_) {
     const PolicyDeployment& deployment = *effect->deployment;
-    std::set<std::string> changed;
-    for (const input::Document* plain : effect->replaced) changed.insert(TitleOf(*plain));
-    for (const ChosenDocument& one : effect->documents) {
-      if (IsUnchanged(one)) changed.erase(TitleOf(one.document));
-    }
-    for (const ChosenDocument& one : effect->documents) {
-      if (!IsUnchanged(one)) changed.insert(TitleOf(one.document));
-    }
-    if (deployment.is_rendered && changed.empty()) continue;
-    base::Error& note = notes.emplace_back(
-        base::ErrorCode::kUnsupported,
-        TitleOf(deployment.expanded) +
-            (deployment.is_rendered
-                 ? " changes " +
-                       base::JoinSome(changed | std::ranges::to<std::vector>(), kMostNames)
-                 : " was not rendered, so its policies count as they are written"));
+    const std::string text = Describe(*effect);
+    if (text.empty()) continue;
+    base::Error& note =
+        notes.emplace_back(base::ErrorCode::kUnsupported, TitleOf(deployment.expanded) + " " + text);
     note.span = origins_.PlaceOf(deployment.declared);
     if (!deployment.is_rendered) note.hint = deployment.failure;
   }

@@ -38,10 +38,9 @@ struct ChosenDocument {
 
 class PolicyChoice {
  public:
-  // `plain` has the documents of `files`, which are what `paths` have given. `releases` is null
-  // without rendering. All but these three lists must outlive this object.
-  PolicyChoice(std::span<const std::string> paths, std::span<const input::InputFile> files,
-               std::vector<input::Document> plain, const SearchOptions& options, Graph& graph,
+  // `plain` has the documents that `paths` have given. `releases` is null without rendering. All
+  // but the two lists must outlive this object.
+  PolicyChoice(std::span<const std::string> paths, std::vector<input::Document> plain, const SearchOptions& options, Graph& graph,
                Origins& origins, PolicyReleases* releases);
 
   // The documents of the version SearchOptions::policy_version.
@@ -86,6 +85,8 @@ class PolicyChoice {
   void FindVersions();
   std::vector<ChosenDocument> DocumentsOf(const Cluster& cluster);
   void FindOmitted();
+  // Returns what the release does to the policies, or an empty string if it changes none.
+  std::string Describe(const Effect& effect) const;
 
   const SearchOptions& options_;
   Graph& graph_;

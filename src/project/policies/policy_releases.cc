@@ -162,6 +162,7 @@ void PolicyReleases::FindOrigins(std::span<const input::InputFile> written,
   for (const input::InputFile& file : plain.files) {
     if (!IsRendered(file.path) || !HasPolicy(file)) continue;
     const std::string source = SourcePath(file.path);
+    if (context_.deployers.contains(file.path)) policies_.released.insert(file.path);
     if (const auto found = context_.installers.find(file.path);
         found != context_.installers.end()) {
       for (const RenderContext::Installer& one : found->second) {

@@ -6,6 +6,7 @@
 // that deploy or patch those, and so on. A release is a Flux or Argo CD object that deploys other
 // objects. The search errs on the side of too many. Paths are absolute. Not thread-safe.
 
+#include <functional>
 #include <map>
 #include <set>
 #include <span>
@@ -48,6 +49,8 @@ struct PolicyOrigins {
   // Maps a chart's output with policies to the releases among the inputs that have installed it, as
   // Origins::KeyOf names them.
   std::map<std::string, std::set<std::string>> installers = {};
+  // The names of all outputs with policies that a release among the inputs has built.
+  std::set<std::string, std::less<>> released = {};
 };
 
 // Returns the directories that a Flux Kustomization or an Application names as its path.

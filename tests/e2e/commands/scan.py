@@ -178,6 +178,12 @@ def test_exceptions():
     run("scan -n a --exception-namespace b", 1)
     run("scan good.yaml -n a", 1)
     run("scan good.yaml --cluster-policies -n a", 0, "from all namespaces")
+    for exception in yaml.safe_load_all(run("scan good.yaml -n a --generate-exceptions", 1)):
+        ours, other = exception["spec"]["exceptions"][0], {"policyName": "other", "ruleNames": ["r"]}
+        for name, references in ("other", [other]), ("both", [other, ours]):
+            metadata = exception["metadata"] | {"name": f"{name}-{exception['metadata']['name']}"}
+            site.put(exception | {"metadata": metadata, "spec": exception["spec"] | {"exceptions": references}})
+    run("scan good.yaml -n a --strict --exception-namespace *", 0)
 
 
 def test_failed_reads():
