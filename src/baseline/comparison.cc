@@ -141,7 +141,9 @@ bool Comparison::Accept(const Identity& id, const Observation& observed, const F
   }
   if (reason == nullptr && !observed.former_field.empty())
     reason = Take(InFormerField(id, observed), observed);
-  if (reason == nullptr && observed.former_id) reason = Take(*observed.former_id, observed);
+  for (const Identity& former : observed.former_ids) {
+    if (reason == nullptr) reason = Take(former, observed);
+  }
   if (reason == nullptr && fallback && !Has(id) && !IsRecordedByCommand(id)) reason = fallback(id);
   Entry& seen =
       observed_.try_emplace(id, Entry{.id = id, .scope = scope_, .count = 0}).first->second;

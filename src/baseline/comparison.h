@@ -16,7 +16,6 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -51,8 +50,8 @@ struct Observation {
   // Another field under which a stored entry may list this problem, without a value. Such an entry
   // accepts the problem too, and an update replaces it.
   std::string_view former_field = {};
-  // Another identity under which a stored entry may list this problem, with the same effect.
-  std::optional<Identity> former_id = {};
+  // Other identities under which a stored entry may list this problem, with the same effect.
+  std::vector<Identity> former_ids = {};
 };
 
 // Returns `id` as an entry has it that lists the problem under `observed.former_field`.

@@ -261,7 +261,7 @@ bool Excuses::TakeLostDigest(const Finding& finding) {
 Match Excuses::Observe(Observation observed, const OldIdentitiesAt& old) {
   if (options_.baseline.empty() || observed.id.source.empty()) return Match::kNew;
   observed.id.source = inputs_.Of(observed.id.source);
-  if (observed.former_id) observed.former_id->source = inputs_.Of(observed.former_id->source);
+  for (Identity& former : observed.former_ids) former.source = inputs_.Of(former.source);
   if (!observed.file.empty()) observed.file = inputs_.Of(observed.file);
   const Match match = old_->Observe(*comparison_, observed, [&](Hiding hiding) {
     OldIdentities identities = old(hiding);
@@ -269,7 +269,7 @@ Match Excuses::Observe(Observation observed, const OldIdentitiesAt& old) {
     for (Identity& id : identities.version_3) {
       id.source = inputs_.Of(id.source);
       // The observation has the name without a generator's hash.
-      if (!id.object.empty() && !observed.former_id) id.object = observed.id.object;
+      if (!id.object.empty() && observed.former_ids.empty()) id.object = observed.id.object;
     }
     return identities;
   });

@@ -257,14 +257,15 @@ Identity WarningObserver::IdentityOf(const base::Error& warning, const input::Do
 
 std::optional<BuiltWarning> IdentifyBuiltWarning(const base::Error& warning,
                                                  project::BuiltPolicies& policies) {
-  const project::BuiltPolicies::Policy* policy = policies.Find(warning);
+  const input::Document* policy = policies.Find(warning);
   if (policy == nullptr) return std::nullopt;
-  const std::string field = FieldOf(warning, policy->document);
-  BuiltWarning out{IdentityInObject(warning, policy->document, field),
-                   project::IsRendered(policy->plain.input)
-                       ? IdentityInText(warning, policy->plain.input)
-                       : IdentityInObject(warning, policy->plain, field)};
+  const std::string field = FieldOf(warning, *policy);
+  BuiltWarning out{IdentityInObject(warning, *policy, field)};
   out.id.source = policies.SourceOf(*policy);
+  for (const input::Document& plain : policies.PlainFormsOf(*policy)) {
+    out.former.push_back(project::IsRendered(plain.input) ? IdentityInText(warning, plain.input)
+                                                          : IdentityInObject(warning, plain, field));
+  }
   return out;
 }
 

@@ -78,9 +78,9 @@ Identity IdentityOfError(const base::Error& error, const input::Document* object
 struct BuiltWarning {
   // It names the policy, its source and the field's value, as for a policy in a file.
   Identity id;
-  // Baselines that were written up to release 0.10 have this one. For a built policy it names only
-  // the build and the field.
-  Identity former;
+  // Baselines that were written up to release 0.10 have one of these. For a built policy they
+  // name only the build and the field.
+  std::vector<Identity> former = {};
 };
 // Returns nullopt if the warning is about anything else.
 std::optional<BuiltWarning> IdentifyBuiltWarning(const base::Error& warning,

@@ -10,13 +10,16 @@ namespace portcullis::project {
 PolicyChoice& RepositoryReader::ChoosePolicies(std::span<const std::string> paths,
                                                std::vector<input::Document> documents) {
   std::set<std::string_view> dropped;
-  for (const input::Document& document : documents) dropped.insert(document.input);
+  for (const input::Document& document : documents) {
+    dropped.insert(document.input);
+    if (options_.render) built_policies_.AddPlain(document);
+  }
   PolicyChoice& choice = policy_choices_.emplace_back(
       paths, std::move(documents), options_, graph_, found_.origins(),
       options_.render ? &policy_releases_.back() : nullptr);
   for (const ChosenDocument& one : choice.chosen()) {
     dropped.erase(one.document.input);
-    built_policies_.Add(one.document, one.plain == nullptr ? one.document : *one.plain);
+    built_policies_.Add(one.document);
   }
   for (const std::string_view input : dropped) {
     found_.record().Add(InputUse::kPolicies, input, InputState::kSkipped,

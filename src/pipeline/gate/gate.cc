@@ -269,8 +269,9 @@ bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* o
                                          : warnings_.IdentityOf(error, about);
   const auto old = [&](baseline::Hiding hiding) {
     if (is_error) return baseline::OldIdentitiesOfError(error, hidden(hiding), old_files);
-    return baseline::OldIdentitiesOfWarning(built ? built->former
-                                                  : warnings_.IdentityOf(error, hidden(hiding)));
+    if (!built) return baseline::OldIdentitiesOfWarning(warnings_.IdentityOf(error, hidden(hiding)));
+    // Of several policies with one name, the last was evaluated.
+    return baseline::OldIdentitiesOfWarning(built->former.empty() ? id : built->former.back());
   };
   const bool has_path = error.message.contains(error.path);
   // Do not record the error message of Helm or Kustomize, because it may quote a value or a patch.
@@ -279,7 +280,7 @@ bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* o
   const std::string reason =
       is_failed_build ? "it fails to build" : (has_path ? "" : error.path + ": ") + error.message;
   baseline::Observation observed{id, reason};
-  if (built) observed.former_id = built->former;
+  if (built) observed.former_ids = built->former;
   if (is_error) {
     observed.former_digests = FormerDigests(files, [&](const baseline::InputFiles& from) {
       return baseline::IdentityOfError(error, about, from);

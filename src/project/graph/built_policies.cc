@@ -1,7 +1,9 @@
 #include "project/graph/built_policies.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <iterator>
+#include <optional>
 
 namespace portcullis::project {
 
@@ -33,45 +35,55 @@ doc::Path FieldAtPlace(const input::Document& object, const base::SourceSpan& pl
   return path;
 }
 
-void BuiltPolicies::Add(const input::Document& document, const input::Document& plain) {
-  if (!document.input.ends_with(input::kRenderedMark)) return;
-  policies_.insert_or_assign({std::string(document.input), document.Locate({}).line},
-                             Policy{document, plain});
+void BuiltPolicies::Add(const input::Document& document) {
+  if (document.input.ends_with(input::kRenderedMark))
+    policies_.insert_or_assign({std::string(document.input), document.Locate({}).line}, document);
 }
 
-const BuiltPolicies::Policy* BuiltPolicies::Find(const base::Error& problem) const {
+const input::Document* BuiltPolicies::Find(const base::Error& problem) const {
   const auto after = policies_.upper_bound({problem.span.file, problem.span.line});
   if (after == policies_.begin()) return nullptr;
-  const auto& [place, policy] = *std::prev(after);
+  const auto& [place, document] = *std::prev(after);
   // A text that cannot be parsed is a document of its own, and not a part of the one before it.
   const bool is_unparsed = problem.code == base::ErrorCode::kSyntax && problem.path.empty();
   const bool is_about_it =
-      place.first == problem.span.file && input::IsPolicyRole(policy.document.role) && !is_unparsed;
-  return is_about_it ? &policy : nullptr;
+      place.first == problem.span.file && input::IsPolicyRole(document.role) && !is_unparsed;
+  return is_about_it ? &document : nullptr;
 }
 
-std::string BuiltPolicies::SourceOf(const Policy& policy) {
-  const std::optional<base::SourceSpan> place = origins_.Locate(policy.document, {});
-  return place ? place->file : std::string(policy.document.input);
+std::string BuiltPolicies::SourceOf(const input::Document& policy) {
+  const std::optional<base::SourceSpan> place = origins_.Locate(policy, {});
+  return place ? place->file : std::string(policy.input);
+}
+
+std::vector<input::Document> BuiltPolicies::PlainFormsOf(const input::Document& policy) {
+  std::vector<input::Document> forms;
+  for (const bool is_renamed : {false, true}) {
+    if (!forms.empty()) break;
+    std::ranges::copy_if(plain_, std::back_inserter(forms), [&](const input::Document& plain) {
+      return plain.kind == policy.kind &&
+             (is_renamed ? SourcePath(SourceOf(plain)) == SourcePath(SourceOf(policy))
+                         : plain.name() == policy.name());
+    });
+  }
+  return forms;
 }
 
 void BuiltPolicies::PointToSource(base::Error& problem) {
-  const Policy* policy = Find(problem);
+  const input::Document* policy = Find(problem);
   if (policy == nullptr) return;
-  const input::Document& document = policy->document;
-  problem.hint.append(problem.hint.empty() ? "in " : "\n    in ")
-      .append(document.kind)
-      .append(" ")
-      .append(document.name());
-  // The sink shows the release of a remote chart, and the template with it.
-  if (origins_.PlaceOfRelease(document.input)) return;
+  const input::Document& document = *policy;
+  const std::string title = std::string(document.kind) + " " + std::string(document.name());
   const std::optional<base::SourceSpan> place =
       origins_.Locate(document, FieldAtPlace(document, problem.span));
-  if (!place) return;
-  // The field may come from a patch.
-  if (const std::string source = SourceOf(*policy); source != place->file)
-    problem.hint += " of " + source;
-  problem.span = *place;
+  // The field may come from a patch, in another file.
+  const bool is_in_source = !place || place->file == SourceOf(document);
+  if (!is_in_source || !problem.message.contains(title)) {
+    problem.hint += (problem.hint.empty() ? "in " : "\n    in ") + title +
+                    (is_in_source ? "" : " of " + SourceOf(document));
+  }
+  // The sink shows the release of a remote chart, and the template with it.
+  if (place && !origins_.PlaceOfRelease(document.input)) problem.span = *place;
 }
 
 }  // namespace portcullis::project

@@ -6,9 +6,9 @@
 
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "base/error.h"
 #include "doc/path.h"
@@ -22,28 +22,28 @@ doc::Path FieldAtPlace(const input::Document& object, const base::SourceSpan& pl
 
 class BuiltPolicies {
  public:
-  struct Policy {
-    input::Document document;
-    // The policy as it would be without its release. It is `document` if there is no such policy.
-    input::Document plain;
-  };
-
   explicit BuiltPolicies(Origins& origins) : origins_(origins) {}
 
-  // Registers a document among the policies. One that no tool has built is ignored.
-  void Add(const input::Document& document, const input::Document& plain);
+  // Registers a document that the run judges with. One that no tool has built is ignored.
+  void Add(const input::Document& document);
+  // Registers a document as the policy inputs give it without any release.
+  void AddPlain(const input::Document& document) { plain_.push_back(document); }
 
   // Returns the built policy, binding or exception that the problem is about, or null.
-  const Policy* Find(const base::Error& problem) const;
+  const input::Document* Find(const base::Error& problem) const;
   // Returns the policy's source file, or for a chart the name of its rendered template.
-  std::string SourceOf(const Policy& policy);
+  std::string SourceOf(const input::Document& policy);
+  // Returns the plain documents of the policy's kind and name. If its release has renamed it, these
+  // are the ones from its source.
+  std::vector<input::Document> PlainFormsOf(const input::Document& policy);
   // Moves a problem about a built policy to the field's source, and names the policy in its hint.
   void PointToSource(base::Error& problem);
 
  private:
   Origins& origins_;
   // The key is the name of the output, and the document's first line in it.
-  std::map<std::pair<std::string, std::uint32_t>, Policy> policies_;
+  std::map<std::pair<std::string, std::uint32_t>, input::Document> policies_;
+  std::vector<input::Document> plain_;
 };
 
 }  // namespace portcullis::project
