@@ -109,6 +109,9 @@ class OneRelease(Released):
         child = application(path="policies", helm={"valuesObject": {"rule": "{{ .Values.rule }}"}})
         self.chart("root", child, rule=FORBIDS_PID)
         self.cli("apply", 1, "fail: 1")
+        self.chart("root", "{{ if .Values.enabled }}\n" + dump(child) + "{{ end }}\n", rule=FORBIDS_PID)
+        self.cli("apply", 3, "pass: 1", "not with the chart's default values")
+        self.cli("apply --helm-set enabled=true", 1, "fail: 1")
 
     def test_a_patch_changes_a_parameter(self):
         policy, binding = native("p", "params.data.open == 'yes'")

@@ -118,6 +118,7 @@ void PolicyReleases::Render(std::span<const std::string> paths,
     if (DeploysPolicies(deployment)) AddDeployment(deployment, output);
   }
   AddFailures(output, plain, problems);
+  AddIdleTemplates(selection.templates_of_policies, output);
   DropReplacedComplaints(plain);
 }
 
@@ -370,6 +371,29 @@ void PolicyReleases::AddFailures(ReleaseRenderer::Output& output,
     } else {
       problems.push_back({input::Severity::kError, std::move(error)});
     }
+  }
+}
+
+// A chart that nothing in the repository installs may define a release only with other values.
+void PolicyReleases::AddIdleTemplates(const std::set<std::string>& templates,
+                                      const ReleaseRenderer::Output& output) {
+  if (!index_.options().helm_values.empty() || !index_.options().helm_set.empty()) return;
+  for (const std::string& file : templates) {
+    const auto has_defaults = [&file](const auto& chart) {
+      return !chart.second.has_release && IsAtOrBelow(file, AbsolutePath(chart.first));
+    };
+    const auto is_from_file = [&file](const PolicyDeployment& deployment) {
+      return SourcePath(deployment.declared.input) == file;
+    };
+    if (std::ranges::none_of(output.local_charts, has_defaults) ||
+        std::ranges::any_of(deployments_, is_from_file))
+      continue;
+    failures_.push_back(
+        {ShownPath(file),
+         {Gap::kChartValues,
+          "policy-release",
+          "it may deploy the policies, but not with the chart's default values; use --helm-values",
+          {FileText(file)}}});
   }
 }
 

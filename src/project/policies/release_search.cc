@@ -58,7 +58,10 @@ class ReleaseSearch {
     const std::vector<std::string> sources =
         SourcesWithTargets(SourcesOfTemplate(from, FileText(file.path), index_), out_.targets);
     sources_.insert_range(sources);
-    return !sources.empty() && AddCarrier(file.path);
+    if (sources.empty()) return false;
+    const auto is_given = [this](const std::string& path) { return policies_.given.Contains(path); };
+    if (std::ranges::all_of(sources, is_given)) out_.templates_of_policies.insert(file.path);
+    return AddCarrier(file.path);
   }
 
   ReleaseSelection Finish() {

@@ -67,6 +67,8 @@ struct ReleaseSelection {
   std::set<std::string> files = {};
   // The charts whose templates may define one of the releases.
   std::set<std::string> charts = {};
+  // Those of the templates that name a path among the given policies, and nothing above it.
+  std::set<std::string> templates_of_policies = {};
 };
 
 // Returns the Helm templates outside the inputs that may define releases.
