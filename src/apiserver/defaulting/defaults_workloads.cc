@@ -1,6 +1,7 @@
 #include <string>
 
 #include "apiserver/defaulting/rules.h"
+#include "schema/version_table.h"
 
 namespace portcullis::apiserver {
 
@@ -46,7 +47,8 @@ void DefaultStatefulSetStrategy(Fields& fields) {
   if (!(rolling && untyped) && !fields.Has("rollingUpdate")) return;
   fields.Edit("rollingUpdate", true, [&](Fields& update) {
     update.DefaultInt("partition", 0);
-    if (rolling) update.DefaultInt("maxUnavailable", 1);
+    if (rolling && !schema::TargetLacks("MaxUnavailableStatefulSet"))
+      update.DefaultInt("maxUnavailable", 1);
   });
 }
 

@@ -405,7 +405,9 @@ Class ClassOf(const doc::Value* resources) {
 }
 
 bool SetsPodLevel(const doc::Value* resources) {
-  if (resources == nullptr) return false;
+  if (resources == nullptr || !resources->is_map() || schema::TargetLacks("PodLevelResources"))
+    return false;
+  if (schema::TargetLacks("PodLevelResourcesFixKubeletQOSClass")) return true;
   for (const std::string_view list : {"requests", "limits"}) {
     const doc::Value* entries = resources->Find(list);
     if (entries == nullptr || !entries->is_map()) continue;

@@ -21,7 +21,7 @@ namespace portcullis::apiserver {
 namespace {
 
 // Kinds whose objects start with generation 1; custom resources all do.
-constexpr std::array<std::string_view, 30> kGenerations = {"MutatingAdmissionPolicy",
+constexpr std::array<std::string_view, 28> kGenerations = {"MutatingAdmissionPolicy",
                                                            "MutatingAdmissionPolicyBinding",
                                                            "MutatingWebhookConfiguration",
                                                            "ValidatingAdmissionPolicy",
@@ -31,10 +31,8 @@ constexpr std::array<std::string_view, 30> kGenerations = {"MutatingAdmissionPol
                                                            "Deployment",
                                                            "ReplicaSet",
                                                            "StatefulSet",
-                                                           "HorizontalPodAutoscaler",
                                                            "CronJob",
                                                            "Job",
-                                                           "Pod",
                                                            "PodTemplate",
                                                            "ReplicationController",
                                                            "EndpointSlice",
@@ -58,6 +56,8 @@ constexpr std::array<std::string_view, 6> kKeptStatus = {
 
 bool HasGeneration(const schema::Kind& kind) {
   if (kind.custom) return true;
+  if (kind.kind == "Pod") return schema::TargetKubernetes() >= 33;
+  if (kind.kind == "HorizontalPodAutoscaler") return !schema::TargetLacks("HPAGeneration");
   if (kind.kind == "ClusterTrustBundle" || kind.kind == "PodCertificateRequest")
     return schema::TargetKubernetes() >= 38;
   return kind.group != "policy" || kind.kind != "Eviction"

@@ -12,6 +12,7 @@
 #include "base/strings.h"
 #include "doc/edit.h"
 #include "go/text.h"
+#include "schema/version_table.h"
 #include "validation/builtin/rules.h"
 
 namespace portcullis::validation {
@@ -100,8 +101,16 @@ void JobUpdate(const Node& job) {
              completions.Int() != spec["parallelism"].Int()) {
     completions.Invalid("can only be modified in tandem with spec.parallelism");
   }
-  if (!job.Old()["spec"]["suspend"].IsTrue() || job.Old()["status"]["active"].Int() > 0)
-    return Immutable(spec["template"]);
+  const Node status = job.Old()["status"];
+  const bool is_running = schema::TargetLacks("MutableSchedulingDirectivesForSuspendedJobs")
+                              ? static_cast<bool>(status["startTime"])
+                              : status["active"].Int() > 0;
+  if (!job.Old()["spec"]["suspend"].IsTrue() || is_running) return Immutable(spec["template"]);
+  if (schema::TargetLacks("MutablePodResourcesForSuspendedJobs")) {
+    return Immutable(
+        spec["template"]["spec"],
+        "spec.nodeSelector spec.tolerations spec.schedulingGates affinity.nodeAffinity");
+  }
   Immutable(spec["template"]["spec"],
             "spec.nodeSelector spec.tolerations spec.schedulingGates affinity.nodeAffinity "
             "containers.resources initContainers.resources");
