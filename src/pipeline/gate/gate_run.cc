@@ -6,27 +6,23 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <set>
 #include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "base/count_text.h"
-#include "base/join.h"
 #include "base/text.h"
 #include "baseline/excuses.h"
 #include "doc/path.h"
 #include "engine/policy_set.h"
-#include "input/source_names.h"
 #include "mistakes/exception_expiry.h"
 #include "pipeline/changes/assumed_namespace.h"
-#include "pipeline/changes/file_changes.h"
-#include "pipeline/changes/fix_plan.h"
 #include "pipeline/changes/mutated_output.h"
 #include "pipeline/changes/mutation_check.h"
 #include "pipeline/cluster/live_cluster.h"
 #include "pipeline/cluster/workloads.h"
+#include "pipeline/gate/change_writer.h"
 #include "pipeline/gate/finding_filter.h"
 #include "pipeline/gate/gate.h"
 #include "pipeline/gate/pod_policies.h"
@@ -36,7 +32,6 @@
 #include "pipeline/inputs/registry_notice.h"
 #include "pipeline/session/explainer.h"
 #include "pipeline/session/graph_findings.h"
-#include "pipeline/session/helm_mark.h"
 #include "pipeline/session/policy_uses.h"
 #include "pipeline/session/rollout.h"
 #include "pipeline/session/session.h"
@@ -87,7 +82,7 @@ class ApplyRun {
         why_(session_, secrets_, report::Style(sink_.console().color)) {}
 
   // What --post-renderer gives back.
-  const std::string& stream() const { return stream_; }
+  const std::string& stream() const { return changes_.stream(); }
 
   std::size_t version() const { return options_.search.policy_version.value_or(0); }
   // After Run: returns true if the policies have a further version.
@@ -140,7 +135,7 @@ class ApplyRun {
     excuses_.FinishIgnores(excuse_problems_);
     sink_.Take(excuse_problems_, &seen);
     Told(mutated_.Commit());
-    WriteChanges();
+    changes_.Write();
     for (const std::string& note : mutated_.notes()) {
       sink_.Warning({base::ErrorCode::kDuplicate, note});
     }
@@ -197,7 +192,8 @@ class ApplyRun {
   }
 
   void End() {
-    evaluated_nothing_ = EvaluatedNothing() && (earlier_ == nullptr || earlier_->evaluated_nothing_);
+    evaluated_nothing_ =
+        EvaluatedNothing() && (earlier_ == nullptr || earlier_->evaluated_nothing_);
     if (earlier_ != nullptr) gate_.ForgetRepeats();
     for (std::size_t i = 0; i < session_.rejected_objects(); ++i) gate_.CountObject(false);
     gate_.End(options_.environment, session_.record(),
@@ -340,21 +336,7 @@ class ApplyRun {
           if (path.ok()) change.policy = CauseOf(*path, result.answer.rows);
         }
       }
-      const policy::ResultRow* broken = FailedMutation(result.answer.rows);
-      if (broken != nullptr && options_.apply.fix) {
-        base::Error refused(base::ErrorCode::kInvalid,
-                            "the object was not changed: " + broken->policy->name + " failed");
-        refused.span = document.Locate({});
-        sink_.Error(refused);
-      } else if (options_.apply.fix && project::IsRendered(document.input)) {
-        unfixed_.emplace(input::RenderedSource(document.input));
-      } else if (options_.apply.fix) {
-        if (const auto fixed = PlanFix(session_, document, result, arena_, sink_))
-          Told(changes_.Add(document, fixed->object, result.answer.rows));
-      } else if (options_.apply.post_renderer) {
-        Told(changes_.Add(document, WithHelmMark(result.object, document.written, arena_),
-                          result.answer.rows));
-      }
+      changes_.Add(document, result, arena_);
       Told(mutated_.Add(document.name(), kMutatedFile, out.object, &written));
     }
     for (const policy::ProducedObject& produced : result.answer.produced) {
@@ -422,15 +404,6 @@ class ApplyRun {
     writer_->Add(out);
   }
 
-  // A mutating policy that a cluster refuses the request for.
-  static const policy::ResultRow* FailedMutation(std::span<const policy::ResultRow> rows) {
-    const auto found = std::ranges::find_if(rows, [](const policy::ResultRow& row) {
-      return row.outcome == Outcome::kError && row.policy->type != nullptr &&
-             row.policy->type->verb == policy::Verb::kMutate && report::CreatedKindOf(row).empty();
-    });
-    return found == rows.end() ? nullptr : &*found;
-  }
-
   void AddResult(const input::Document& document, const policy::ResultRow& row, Outcome outcome,
                  std::string ignored, report::ResourceResults& out) {
     const bool is_finding = report::IsFinding(outcome);
@@ -477,33 +450,6 @@ class ApplyRun {
     if (produced.kind == Kind::kMutatedTarget) {
       Told(mutated_.Add(report::IdOf(produced.object).name, kMutatedFile, produced.object));
     }
-  }
-
-  // --fix and --post-renderer.
-  void WriteChanges() {
-    base::ErrorList errors;
-    if (options_.apply.post_renderer) {
-      stream_ = changes_.Stream(session_.resource_files(), &errors);
-    } else if (options_.apply.dry_run) {
-      input::SecretMask mask(!options_.show_secrets);
-      gate_.output().AddDiff(changes_.Diff(session_.resource_files(), mask, &errors));
-    } else if (options_.apply.fix) {
-      errors = changes_.Write(session_.resource_files());
-      const std::string counts = base::CountText(changes_.written_objects(), "object", "objects") +
-                                 " changed in " +
-                                 base::CountText(changes_.written_files(), "file", "files");
-      sink_.console().ShowProgress(counts + "\n");
-    }
-    for (const base::Error& error : errors) sink_.Error(error);
-    if (unfixed_.empty()) return;
-    constexpr std::size_t kMostSources = 5;
-    const std::vector<std::string> sources(unfixed_.begin(), unfixed_.end());
-    base::Error rendered(base::ErrorCode::kUnsupported,
-                         "not fixed: rendered objects cannot be written back to " +
-                             base::JoinSome(sources, kMostSources));
-    rendered.hint =
-        "edit the chart or overlay, or run --fix without --render on its plain manifests";
-    sink_.Error(rendered);
   }
 
   void Told(const base::Result<void>& done) {
@@ -584,12 +530,10 @@ class ApplyRun {
   base::Arena arena_;  // for the current resource
   MutatedOutput mutated_;
   AssumedNamespaceCheck namespaces_{session_, sink_};
-  FileChanges changes_;
-  std::string stream_;
+  ChangeWriter changes_{options_, session_, gate_.output()};
   ResultMaker results_;
   Explainer why_;
-  std::size_t left_out_ = 0;       // findings that nobody asked for
-  std::set<std::string> unfixed_;  // sources of rendered objects that --fix would change
+  std::size_t left_out_ = 0;  // findings that nobody asked for
   bool has_workloads_ = false;
   bool is_deletion_ = false;  // the request for the current resource deletes it
   RegistryNotice registry_;
