@@ -23,6 +23,7 @@ class NoFalseAlarm(Scenario):
         test = {"policies": ["p.yaml"], "resources": ["apps/pod.yaml"], "results": [result]}
         self.write("kyverno-test.yaml", obj("cli.kyverno.io/v1alpha1", "Test", "t", **test))
         self.cli("test .", 0, "already set")
+        self.cli("test . --strict", 2, "already set")
         self.write("apps/kustomization.yaml", {"resources": ["pod.yaml"]})
         self.cli("apply p.yaml -r apps", 2, "already set")
 
@@ -38,7 +39,9 @@ class NoFalseAlarm(Scenario):
     def test_pod_security_is_skipped_for_an_unknown_variable(self):
         self.write("p.yaml", classic("pss", validate={"podSecurity": {"level": "baseline", "version": "latest"}}))
         self.write("repo/flux.yaml", flux(postBuild={"substituteFrom": [{"kind": "ConfigMap", "name": "absent"}]}))
-        manifest = pod(securityContext={"sysctls": [{"name": "${A}", "value": "1"}], "seLinuxOptions": {"type": "${B}"}})
+        manifest = pod(
+            securityContext={"sysctls": [{"name": "${A}", "value": "1"}], "seLinuxOptions": {"type": "${B}"}}
+        )
         manifest["metadata"]["annotations"] = {"container.apparmor.security.beta.kubernetes.io/app": "${C}"}
         for privileged, status, text in (False, 0, "skip: 1"), (True, 1, "fail: 1"):
             context = {"capabilities": {"add": ["${D}"]}, "privileged": privileged}
@@ -47,7 +50,9 @@ class NoFalseAlarm(Scenario):
             self.cli("apply p.yaml -r repo", status, text)
 
     def test_a_template_may_offer_a_classic_or_a_cel_policy(self):
-        either = "{{- if .Values.cel }}\n" + dump(HOST_PID) + "{{- else }}\n" + dump(classic("p", validate={"deny": {}}))
+        either = (
+            "{{- if .Values.cel }}\n" + dump(HOST_PID) + "{{- else }}\n" + dump(classic("p", validate={"deny": {}}))
+        )
         for cel in True, False:
             self.chart("policies", either + "{{- end }}\n", cel=cel)
             self.cli("check policies --render", 0, "1 policy", absent="not rendered")
@@ -89,5 +94,7 @@ class NoSilentPass(Scenario):
             ("requests.cpu", "1.36", limited, 1),
         ):
             self.write("p.yaml", validating("p", f"object.spec.?resources.{field}.hasValue()"))
-            self.write("pod.yaml", pod(resources=resources, containers=[limited], initContainers=[init | {"name": "i"}]))
+            self.write(
+                "pod.yaml", pod(resources=resources, containers=[limited], initContainers=[init | {"name": "i"}])
+            )
             self.cli(f"apply p.yaml -r pod.yaml --kubernetes-version {version}", status)

@@ -64,9 +64,10 @@ TestInputs::TestInputs(const testfile::TestFile& test,
       folder_(std::move(folder)),
       sink_(sink),
       lists_all_exceptions_(args.lists_all_exceptions),
+      is_strict_(args.strict),
       now_ns_(test.now_ns.value_or(RunTime(args))),
       clock_(std::make_shared<provider::FixedClock>(now_ns_)),
-      inputs_(OptionsOf(args), sink) {}
+      inputs_(OptionsOf(args), sink, {.refuses_repeated_keys = args.strict}) {}
 
 world::Options TestInputs::OptionsOf(const Args& args) const {
   world::Options out;
@@ -443,7 +444,9 @@ base::Result<std::vector<Value>> TestInputs::ReadObjects(const std::string& file
   const std::string paths[] = {PathOf(file)};
   input::StreamOptions keep;
   keep.keep_limit = input::kKeepAll;
-  auto stream = std::make_unique<input::DocumentStream>(input::ExpandPaths(paths, &problems), keep);
+  std::vector<input::InputFile> files = input::ExpandPaths(paths, &problems);
+  for (input::InputFile& one : files) one.may_repeat_keys = !is_strict_;
+  auto stream = std::make_unique<input::DocumentStream>(std::move(files), keep);
   std::vector<Value> objects;
   input::Document document;
   while (stream->Next(&document)) {

@@ -86,6 +86,7 @@ class TestInputs final : public testfile::ExpectedObjects {
   std::string folder_;
   DiagnosticSink& sink_;
   bool lists_all_exceptions_;
+  bool is_strict_;
   base::Arena arena_;    // values of all evaluations: the rows refer to them
   std::int64_t now_ns_;  // of the default run
   std::shared_ptr<provider::FixedClock> clock_;  // set for each run

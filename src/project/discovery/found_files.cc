@@ -337,7 +337,8 @@ FoundFiles::Sorted FoundFiles::Sort(std::vector<input::InputFile>& files, InputU
     path.assign(FolderOf(file.path)).append("/").append(file.path, file.path.rfind('/') + 1);
     file.kustomized = graph_.IsListed(path);
     // kubectl takes the last value of a repeated key, but Kustomize refuses the file.
-    file.may_repeat_keys = use != InputUse::kPolicies && !file.kustomized;
+    file.may_repeat_keys =
+        use != InputUse::kPolicies && !file.kustomized && !options_.refuses_repeated_keys;
     if (file.from_folder) {
       if (included.contains(path)) {
         record_.Add(use, file.path, InputState::kSkipped, "replaced by the built kustomization");

@@ -25,7 +25,7 @@ class SharedBuilds;
 
 // What portcullis.yaml and the command line say about where each cluster's files are.
 struct EnvironmentPaths {
-  bool is_chosen = false;  // the run is for one environment
+  bool is_chosen = false;                       // the run is for one environment
   std::vector<std::string> own_resources = {};  // that environment's, without the common ones
   // The paths that the other environments name, or all environments if none is chosen.
   std::vector<std::string> other_resources = {};
@@ -44,11 +44,12 @@ struct SearchOptions {
   std::string default_namespace = {};            // of a chart whose release names none
   std::vector<std::string> flux_variables = {};  // NAME=VALUE
   std::vector<std::string> kustomize_flags = {};
-  bool fetch_charts = false;   // with `render`: pull remote charts and dependencies
-  bool whole_charts = false;   // a chart that lacks a dependency gives no objects
-  bool cache = true;           // see cache.h
-  bool validates = false;      // the command is `validate`
-  bool fails_invalid = false;  // an invalid object fails the run, and is not only warned of
+  bool fetch_charts = false;           // with `render`: pull remote charts and dependencies
+  bool whole_charts = false;           // a chart that lacks a dependency gives no objects
+  bool cache = true;                   // see cache.h
+  bool validates = false;              // the command is `validate`
+  bool fails_invalid = false;          // an invalid object fails the run, and is not only warned of
+  bool refuses_repeated_keys = false;  // a repeated key in a manifest is an error, not a warning
   // True if a local chart that only ApplicationSets install is also rendered with its own values.
   // Baselines of versions 1 and 2 name the objects of that rendering, such as Pod/default/chart,
   // because ApplicationSets were not expanded then.
@@ -88,7 +89,7 @@ class SearchFilter final : public input::FolderFilter {
   std::string exclude_folder_;
   bool gitignore_;
   std::vector<std::string> unfiltered_;  // the directories of ReadIgnoredDirectories; absolute
-  std::string last_parent_;  // entries of one folder come one after the other
+  std::string last_parent_;              // entries of one folder come one after the other
   std::string last_absolute_;
   const PathSet* last_ignored_ = nullptr;  // what git ignores there; null if nothing counts
 };
