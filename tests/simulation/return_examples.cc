@@ -77,7 +77,7 @@ void DataThatNoRuleWantsOutlastsAReplacement(PromiseCluster& c) {
   c.AddTrigger("a");
   c.Rest();
   const Names before = c.Identities(data);
-  c.Apply({.objects = {kOwnerBinding}});
+  c.Apply({.objects = {kClaim.Named("other"), kPassword.Named("other"), kOwnerBinding}});
   c.Rest();
   c.RemoveTrigger("a");
   c.AddTrigger("a");
@@ -85,7 +85,8 @@ void DataThatNoRuleWantsOutlastsAReplacement(PromiseCluster& c) {
   c.Rest();
   Expect(c.Identities(data) == before);
   c.RemoveTrigger("a");
-  Expect(c.RunUntil([&c] { return !c.Has(kClaim.Key()) && !c.Has(kPassword.Key()); }, 20 * kMinute));
+  Expect(
+      c.RunUntil([&c] { return !c.Has(kClaim.Key()) && !c.Has(kPassword.Key()); }, 20 * kMinute));
 }
 
 enum class Difference : std::uint8_t { kContent, kRequester, kLeader };
