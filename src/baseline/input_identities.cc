@@ -263,8 +263,9 @@ std::optional<BuiltWarning> IdentifyBuiltWarning(const base::Error& warning,
   BuiltWarning out{IdentityInObject(warning, *policy, field)};
   out.id.source = policies.SourceOf(*policy);
   for (const input::Document& plain : policies.PlainFormsOf(*policy)) {
-    out.former.push_back(project::IsRendered(plain.input) ? IdentityInText(warning, plain.input)
-                                                          : IdentityInObject(warning, plain, field));
+    out.former.push_back(project::IsRendered(plain.input)
+                             ? IdentityInText(warning, plain.input)
+                             : IdentityInObject(warning, plain, field));
   }
   return out;
 }

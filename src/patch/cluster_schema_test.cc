@@ -49,8 +49,7 @@ class ClusterSchemaMerge : public testing::Test {
     if (!document.ok()) return document.error().message;
     const schema::ClusterSchema found =
         schema::OpenApiDocument::Find(*document, {"g", "v1"}, "Thing");
-    return Merge(*found.root, R"({"f":)" + live + "}", R"({"f":)" + patch + "}",
-                 {});
+    return Merge(*found.root, R"({"f":)" + live + "}", R"({"f":)" + patch + "}", {});
   }
 
   static std::string ListOfItems(const std::string& keywords) {

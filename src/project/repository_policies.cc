@@ -14,9 +14,9 @@ PolicyChoice& RepositoryReader::ChoosePolicies(std::span<const std::string> path
     dropped.insert(document.input);
     if (options_.render) built_policies_.AddPlain(document);
   }
-  PolicyChoice& choice = policy_choices_.emplace_back(
-      paths, std::move(documents), options_, graph_, found_.origins(),
-      options_.render ? &policy_releases_.back() : nullptr);
+  PolicyChoice& choice =
+      policy_choices_.emplace_back(paths, std::move(documents), options_, graph_, found_.origins(),
+                                   options_.render ? &policy_releases_.back() : nullptr);
   for (const ChosenDocument& one : choice.chosen()) {
     dropped.erase(one.document.input);
     built_policies_.Add(one.document);
@@ -35,7 +35,8 @@ std::vector<std::vector<std::string>> RepositoryReader::PolicyVersions() const {
 
 std::set<std::string> RepositoryReader::PolicyDependencies() const {
   std::set<std::string> paths;
-  for (const PolicyReleases& releases : policy_releases_) paths.insert_range(releases.dependencies());
+  for (const PolicyReleases& releases : policy_releases_)
+    paths.insert_range(releases.dependencies());
   return paths;
 }
 

@@ -151,9 +151,8 @@ class RepositoryReader {
                                           input::Diagnostics& problems);
   // Returns false if a build has failed.
   bool Render(std::span<const std::string> paths, const FoundFiles::Sorted& sorted,
-              std::span<const input::InputFile> written,
-              InputUse use, const InputPaths& inputs, std::vector<input::InputFile>& files,
-              input::Diagnostics& problems);
+              std::span<const input::InputFile> written, InputUse use, const InputPaths& inputs,
+              std::vector<input::InputFile>& files, input::Diagnostics& problems);
   void ReportFailedBuild(base::Error error, InputUse use, input::Diagnostics& problems);
   void RecordUnrendered(const ReleaseRenderer::Unchecked& unchecked, InputUse use,
                         input::Diagnostics& problems);

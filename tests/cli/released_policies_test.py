@@ -67,7 +67,13 @@ class OneRelease(Released):
             for words in "", "-r .":
                 self.cli(f"apply {words}", 1, "fail: 1", "web changes ValidatingPolicy p")
             named_too = "apply policies clusters/release.yaml"
-            self.cli(named_too, 2 if values in deployers else 1, "fail: 1", "web deploys policies with values", absent="web is not")
+            self.cli(
+                named_too,
+                2 if values in deployers else 1,
+                "fail: 1",
+                "web deploys policies with values",
+                absent="web is not",
+            )
 
     def test_a_chart_may_need_the_values_of_its_release(self):
         self.chart("policies", validating("p", '{{ required "no rule" .Values.rule }}'))
@@ -300,7 +306,9 @@ class Environments(Released):
             if render:
                 self.listing("p.yaml", "dev/all.yaml")
             self.write("portcullis.yaml", CONFIG | {"render": render, "environments": environments})
-            self.assertEqual(self.verdicts("apply --environment dev"), [("no-ipc", "web", "fail"), ("p", "web", "skip")])
+            self.assertEqual(
+                self.verdicts("apply --environment dev"), [("no-ipc", "web", "fail"), ("p", "web", "skip")]
+            )
             self.assertEqual(self.verdicts("apply --environment prod"), [("p", "web", "fail")])
             self.assertEqual(self.verdicts("apply -r apps"), [("no-ipc", "web", "fail"), ("p", "web", "fail")])
 
@@ -328,11 +336,13 @@ class BuiltWarnings(Released):
 
     def test_an_entry_of_0_10_is_accepted_and_narrowed(self):
         entry = {"path": "policies (rendered)", "code": "unknown-field", "field": "spec.validations[0].expression"}
-        self.write("b.yaml", {"version": 4, "findings": [], "warnings": [entry | {"command": "check --strict"}]})
+        self.write("b.yaml", {"version": 4, "findings": [], "warnings": [entry | {"command": "check"}]})
         self.cli("check --strict --baseline b.yaml", 0)
         self.write("clusters/release.yaml", flux("./policies", commonMetadata={"annotations": {"a": "b"}}))
         self.cli("check --strict --baseline b.yaml", 0)
         self.cli("check --strict --baseline b.yaml --update-baseline", 0)
-        self.assertEqual([entry["object"] for entry in yaml.safe_load(self.read("b.yaml"))["warnings"]], ["ValidatingPolicy/typo"])
+        self.assertEqual(
+            [entry["object"] for entry in yaml.safe_load(self.read("b.yaml"))["warnings"]], ["ValidatingPolicy/typo"]
+        )
         self.mistake("typo", "hostNetwrk")
         self.cli("check --strict --baseline b.yaml", 1)

@@ -99,9 +99,8 @@ void WarnOfOtherChanges(DiffSide& before, DiffSide& after) {
 
 // Returns the side of the same environment, or else the first one.
 DiffSide& CounterpartOf(const DiffSide& side, std::deque<DiffSide>& others) {
-  const auto same = std::ranges::find_if(others, [&side](const DiffSide& other) {
-    return other.name() == side.name();
-  });
+  const auto same = std::ranges::find_if(
+      others, [&side](const DiffSide& other) { return other.name() == side.name(); });
   return same == others.end() ? others.front() : *same;
 }
 

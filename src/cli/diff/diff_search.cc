@@ -221,9 +221,8 @@ RunOutcome SearchDifferences(const Args& args, std::deque<DiffSide>& before,
                              std::deque<DiffSide>& after) {
   bool have_settings_changed = false;
   for (DiffSide& new_side : after) {
-    const auto same = std::ranges::find_if(before, [&](const DiffSide& side) {
-      return side.name() == new_side.name();
-    });
+    const auto same = std::ranges::find_if(
+        before, [&](const DiffSide& side) { return side.name() == new_side.name(); });
     DiffSide& old_side = same == before.end() ? before.front() : *same;
     if (SettingsBeyondSearch(old_side.args()) != SettingsBeyondSearch(new_side.args())) {
       have_settings_changed = true;

@@ -265,9 +265,9 @@ ObjectResults DiffSide::ResultsOf(const std::string& file, const std::string& re
     project::Verdict verdict = VerdictOfRow(row);
     verdict.message = report::PrintableText(secrets.Masked(std::move(verdict.message)));
     verdict.place = locate(row.path);
-    out.verdicts.emplace_back(project::VerdictId{name() + ":" + file, resource,
-                                                 row.policy->name, std::string(row.rule)},
-                              std::move(verdict));
+    out.verdicts.emplace_back(
+        project::VerdictId{name() + ":" + file, resource, row.policy->name, std::string(row.rule)},
+        std::move(verdict));
   }
   MaskDecision(secrets, decision);
   base::SourceSpan place =

@@ -87,7 +87,8 @@ Value ForGivenPolicies(Value exception, const Inputs& inputs, base::Arena& arena
       return policy::FindPolicyKind(one.first.kind) != nullptr &&
              reference.Names(model::PolicyId::Of(one.first.root));
     };
-    if (std::ranges::any_of(inputs.policy_documents(), is_named)) given.insert(reference.item.bits());
+    if (std::ranges::any_of(inputs.policy_documents(), is_named))
+      given.insert(reference.item.bits());
   }
   if (given.empty()) return Value::Null();
   for (const char* list : {"exceptions", "policyRefs"}) {

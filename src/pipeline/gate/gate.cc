@@ -269,7 +269,8 @@ bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* o
                                          : warnings_.IdentityOf(error, about);
   const auto old = [&](baseline::Hiding hiding) {
     if (is_error) return baseline::OldIdentitiesOfError(error, hidden(hiding), old_files);
-    if (!built) return baseline::OldIdentitiesOfWarning(warnings_.IdentityOf(error, hidden(hiding)));
+    if (!built)
+      return baseline::OldIdentitiesOfWarning(warnings_.IdentityOf(error, hidden(hiding)));
     // Of several policies with one name, the last was evaluated.
     return baseline::OldIdentitiesOfWarning(built->former.empty() ? id : built->former.back());
   };

@@ -252,8 +252,8 @@ void Inputs::AddVariants(input::Document document, std::vector<project::Substitu
   for (const Value& variant : Substitute(document, std::move(variants), use)) {
     document.root = variant;
     out.push_back(document);
-    given_namespaces_.emplace(document.role == DocumentRole::kNamespace ? document.name()
-                                                                        : document.namespace_name());
+    given_namespaces_.emplace(
+        document.role == DocumentRole::kNamespace ? document.name() : document.namespace_name());
   }
   if (document.role != DocumentRole::kCrd) return;
   const Value spec = doc::FieldAt(document.root, {"spec"});
@@ -265,7 +265,8 @@ void Inputs::AddVariants(input::Document document, std::vector<project::Substitu
 std::vector<input::Document> Inputs::Read(std::span<const std::string> paths) {
   std::vector<input::Document> documents;
   for (const input::Document& document : ReadWritten(paths, InputUse::kLookups)) {
-    AddVariants(document, reader_.Variants(document, variant_arena_), InputUse::kLookups, documents);
+    AddVariants(document, reader_.Variants(document, variant_arena_), InputUse::kLookups,
+                documents);
   }
   TakeProblems(streams_.back()->diagnostics(), nullptr, InputUse::kLookups);
   for (const input::Document& document : documents)
@@ -362,7 +363,8 @@ input::DocumentStream& Inputs::AddResources(std::span<const std::string> paths,
   input::DocumentStream& stream = *streams_.back();
   resources_ = &stream;
   builder_.AddResources(stream, [this](const input::Document& document, base::Arena& arena) {
-    std::vector<Value> variants = ObjectsOf(ForLookups(document, reader_.Variants(document, arena), arena));
+    std::vector<Value> variants =
+        ObjectsOf(ForLookups(document, reader_.Variants(document, arena), arena));
     if (document.role == DocumentRole::kNamespace) {
       if (variants.empty()) privileged_.Add(document.file, document.root);
       for (const Value& variant : variants) privileged_.Add(document.file, variant);

@@ -24,7 +24,8 @@ std::vector<input::Document> Inputs::ReadPolicies(std::span<const std::string> p
   const input::DocumentStream& stream = *streams_.back();
   choice_ = &reader_.ChoosePolicies(paths, std::move(written));
   undeployed_.Use(*choice_);
-  sink_.SetPlacer(std::bind_front(&project::BuiltPolicies::PointToSource, &reader_.built_policies()));
+  sink_.SetPlacer(
+      std::bind_front(&project::BuiltPolicies::PointToSource, &reader_.built_policies()));
   std::vector<input::Document> documents;
   for (const project::ChosenDocument& one : choice_->chosen()) {
     std::vector<project::Substituted> variants;
@@ -49,7 +50,8 @@ void Inputs::ReportReleases(const project::PolicyChoice& choice) {
   const std::string versions =
       "the releases deploy " + std::to_string(choice.versions().size()) +
       " versions of the policies (" +
-      base::Join(choice.versions(), "; ", [](const auto& clusters) { return clusters.front(); }) + ")";
+      base::Join(choice.versions(), "; ", [](const auto& clusters) { return clusters.front(); }) +
+      ")";
   base::Error note(base::ErrorCode::kUnsupported, versions);
   note.hint = "to choose one, name its release among the `resources` of an environment";
   if (reader_.options().policy_version) {

@@ -61,7 +61,8 @@ std::pair<std::string_view, std::string_view> PolicyBoundBy(const input::Documen
 bool UndeployedPolicies::Report(const input::Document& document) {
   if (!input::IsPolicyRole(document.role)) return false;
   const project::Kustomization* kustomization = reader_.KustomizationThatOmits(document.input);
-  const input::Document* release = choice_ == nullptr ? nullptr : choice_->ReleaseThatOmits(document);
+  const input::Document* release =
+      choice_ == nullptr ? nullptr : choice_->ReleaseThatOmits(document);
   if (kustomization == nullptr && release == nullptr) return false;
   documents_.push_back(document);
   const std::string title = release == nullptr ? "" : project::ReleaseTitle(*release);
@@ -72,12 +73,12 @@ bool UndeployedPolicies::Report(const input::Document& document) {
                                                     : "no build includes its file"),
                       "kind");
   warning.span = document.Locate({});
-  warning.hint = std::string(HasValidation(document) ? "only its validations count in `apply`"
-                                                     : "it does not count") +
-                 (kustomization == nullptr
-                      ? "; deploy the file"
-                      : "; list the file in " + project::ShownPath(kustomization->file)) +
-                 ", delete it, or name it among the inputs if it is meant to be there";
+  warning.hint =
+      std::string(HasValidation(document) ? "only its validations count in `apply`"
+                                          : "it does not count") +
+      (kustomization == nullptr ? "; deploy the file"
+                                : "; list the file in " + project::ShownPath(kustomization->file)) +
+      ", delete it, or name it among the inputs if it is meant to be there";
   sink_.Warning(warning);
   return true;
 }

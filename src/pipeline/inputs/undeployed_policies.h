@@ -2,8 +2,8 @@
 #define PORTCULLIS_PIPELINE_INPUTS_UNDEPLOYED_POLICIES_H_
 
 // Decides what remains of a policy, binding or exception that no Kustomize build or release
-// includes (docs/repository.md). Only validations remain: they may be meant for CI alone, and cannot make a
-// run pass that the cluster would fail. Not thread-safe.
+// includes (docs/repository.md). Only validations remain: they may be meant for CI alone, and
+// cannot make a run pass that the cluster would fail. Not thread-safe.
 
 #include <set>
 #include <string>

@@ -55,8 +55,9 @@ void SearchFilter::ReadIgnoredDirectories(std::span<const std::string> arguments
   for (const std::string& argument : arguments) {
     // A glob names the directory before its first wildcard.
     const std::size_t wildcard = Exists(argument) ? argument.npos : argument.find_first_of("*?[");
-    const std::string directory =
-        wildcard == argument.npos ? argument : argument.substr(0, argument.rfind('/', wildcard) + 1);
+    const std::string directory = wildcard == argument.npos
+                                      ? argument
+                                      : argument.substr(0, argument.rfind('/', wildcard) + 1);
     if (IsDirectory(directory) && IgnoresNewFilesIn(AbsolutePath(directory)))
       unfiltered_.push_back(AbsolutePath(directory));
   }

@@ -186,9 +186,9 @@ void ReleaseRenderer::AddRelease(input::Document release, const std::set<std::st
   for (const Substituted& variant : variants) {
     release.root = variant.object;
     for (const input::Document& one : ExpandRelease(release, index_, context_.arena)) {
-      std::optional<ReleasePlan> plan = selection_
-                                            ? selection_->plan(one, variant.scope)
-                                            : PlanRelease(one, index_, {&variables_, variant.scope});
+      std::optional<ReleasePlan> plan =
+          selection_ ? selection_->plan(one, variant.scope)
+                     : PlanRelease(one, index_, {&variables_, variant.scope});
       if (!plan) continue;
       for (ReleasePlan::Chart& chart : plan->charts)
         std::ranges::copy(variant.unknown, std::back_inserter(chart.unknown));
@@ -455,7 +455,8 @@ ReleaseRenderer::Output ReleaseRenderer::Assemble(const Round& round) {
       output.empty_charts.push_back(build.source);
     const auto earlier = std::ssize(output.files);
     AddTexts(build, rendering->texts, label, round, output);
-    if (selection_) files_of_builds_[key].assign(output.files.begin() + earlier, output.files.end());
+    if (selection_)
+      files_of_builds_[key].assign(output.files.begin() + earlier, output.files.end());
     AddTexts(build, rendering->upgraded, label.empty() ? "upgrade" : label + " upgrade", round,
              output);
   }

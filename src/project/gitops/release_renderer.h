@@ -95,9 +95,9 @@ class ReleaseRenderer {
     std::size_t number = 0;
     std::vector<UncheckedReason> unchecked;  // as in ReleasePlan
     bool is_chart = false;
-    std::string chart = {};             // the absolute directory of a local chart
+    std::string chart = {};            // the absolute directory of a local chart
     std::set<std::string> parts = {};  // as in ReleasePlan::Path
-    bool has_edits = false;             // the release has values or patches of its own
+    bool has_edits = false;            // the release has values or patches of its own
     // False if a build has failed, or if the release could not be planned.
     bool is_rendered = true;
     // The rendered texts, and the files that are deployed as they are written.

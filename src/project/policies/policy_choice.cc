@@ -57,16 +57,18 @@ bool IsAnyPolicy(const ChosenDocument& one) {
 std::string NameOfCluster(const PolicyInstallation& first) {
   const std::string repository = RepositoryOf(first.root);
   const std::string root =
-      repository.empty() ? ShownPath(first.root)
-                         : std::filesystem::path(first.root).lexically_relative(repository).string();
-  return first.name + " in " + root + (first.destination.empty() ? "" : " for " + first.destination);
+      repository.empty()
+          ? ShownPath(first.root)
+          : std::filesystem::path(first.root).lexically_relative(repository).string();
+  return first.name + " in " + root +
+         (first.destination.empty() ? "" : " for " + first.destination);
 }
 
 }  // namespace
 
-PolicyChoice::PolicyChoice(std::span<const std::string> paths,
-                           std::vector<input::Document> plain, const SearchOptions& options,
-                           Graph& graph, Origins& origins, PolicyReleases* releases)
+PolicyChoice::PolicyChoice(std::span<const std::string> paths, std::vector<input::Document> plain,
+                           const SearchOptions& options, Graph& graph, Origins& origins,
+                           PolicyReleases* releases)
     : options_(options),
       graph_(graph),
       origins_(origins),
@@ -197,8 +199,8 @@ void PolicyChoice::FindVersions() {
   Cluster effects;  // for each installation
   for (const Effect& effect : effects_) {
     const PolicyDeployment& deployment = *effect.deployment;
-    PolicyInstallation one{deployment.number, ReleaseTitle(deployment.expanded),
-                           deployment.destination, {}};
+    PolicyInstallation one{
+        deployment.number, ReleaseTitle(deployment.expanded), deployment.destination, {}};
     for (const input::Document* plain : effect.replaced) {
       if (input::IsPolicyRole(plain->role)) one.sources.insert(FileOf(*plain));
     }
@@ -353,8 +355,8 @@ base::ErrorList PolicyChoice::Notes() const {
     const PolicyDeployment& deployment = *effect->deployment;
     const std::string text = Describe(*effect);
     if (text.empty()) continue;
-    base::Error& note =
-        notes.emplace_back(base::ErrorCode::kUnsupported, TitleOf(deployment.expanded) + " " + text);
+    base::Error& note = notes.emplace_back(base::ErrorCode::kUnsupported,
+                                           TitleOf(deployment.expanded) + " " + text);
     note.span = origins_.PlaceOf(deployment.declared);
     if (!deployment.is_rendered) note.hint = deployment.failure;
   }

@@ -3,8 +3,8 @@
 
 // Decides which documents among the policy inputs a run judges with (docs/gitops.md, "Policies come
 // from their release"). It starts from the *plain* documents, which the inputs give by themselves.
-// It replaces those that a Flux or Argo CD release deploys with the release's output, and leaves out
-// those of other environments.
+// It replaces those that a Flux or Argo CD release deploys with the release's output, and leaves
+// out those of other environments.
 //
 // If the repository's clusters get different policies, each distinct set is a *version*. One choice
 // holds one version, and callers make a run for each. Not thread-safe.
@@ -29,7 +29,8 @@ struct ChosenDocument {
   input::Document document;
   // The same document without its release. It is null if only the release's output has it.
   const input::Document* plain = nullptr;
-  // The document with its release's Flux variables. It is nullopt if no release was rendered for it.
+  // The document with its release's Flux variables. It is nullopt if no release was rendered for
+  // it.
   std::optional<Substituted> deployed = {};
   std::string file = {};  // the absolute path of its source; it may be empty for other documents
 
@@ -40,8 +41,9 @@ class PolicyChoice {
  public:
   // `plain` has the documents that `paths` have given. `releases` is null without rendering. All
   // but the two lists must outlive this object.
-  PolicyChoice(std::span<const std::string> paths, std::vector<input::Document> plain, const SearchOptions& options, Graph& graph,
-               Origins& origins, PolicyReleases* releases);
+  PolicyChoice(std::span<const std::string> paths, std::vector<input::Document> plain,
+               const SearchOptions& options, Graph& graph, Origins& origins,
+               PolicyReleases* releases);
 
   // The documents of the version SearchOptions::policy_version.
   const std::vector<ChosenDocument>& chosen() const { return chosen_; }
@@ -95,7 +97,7 @@ class PolicyChoice {
   EnvironmentScope scope_;
   std::vector<input::Document> plain_;
   std::map<std::uint64_t, std::string> files_;  // caches FileOf, by the address of the object
-  std::set<std::string> named_;                          // the files that the user has named
+  std::set<std::string> named_;                 // the files that the user has named
   std::set<std::string> built_parts_;  // all that the plain kustomizations with policies include
   std::set<std::string, std::less<>> data_kinds_ = {"ConfigMap"};  // and each `paramKind`
   std::deque<input::DocumentStream> streams_;

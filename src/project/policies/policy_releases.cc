@@ -47,10 +47,9 @@ bool IsSameRelease(const input::Document& a, const input::Document& b) {
 // Returns true if `parent` deploys the release of `child`, with the variables that `child` has.
 bool IsParentOf(const Deployment& parent, const Deployment& child) {
   const std::string_view input = child.declared.input;
-  const bool has_file =
-      IsRendered(input)
-          ? std::ranges::contains(parent.files, input, &input::InputFile::path)
-          : parent.parts.contains(SourcePath(input));
+  const bool has_file = IsRendered(input)
+                            ? std::ranges::contains(parent.files, input, &input::InputFile::path)
+                            : parent.parts.contains(SourcePath(input));
   return has_file && (child.parent.name.empty() || child.parent == DeployerOf(parent.expanded));
 }
 
@@ -78,7 +77,8 @@ void AddLineages(const Deployment& release, std::span<const Deployment> all, Ori
   same->defining.merge(lineage.defining);
 }
 
-// A baseline may accept the reason, so it must not hold the tool's message, which may quote a value.
+// A baseline may accept the reason, so it must not hold the tool's message, which may quote a
+// value.
 UncheckedReason WithoutError(UncheckedReason reason) {
   reason.error.reset();
   return reason;
@@ -186,7 +186,8 @@ ReleaseRenderer::Output PolicyReleases::RenderSelection(ReleaseSelection& select
   };
   const auto as_inputs = [&shown](const auto& paths) {
     std::vector<input::InputFile> files;
-    for (const std::string& path : paths) files.push_back({.path = shown(path), .from_folder = true});
+    for (const std::string& path : paths)
+      files.push_back({.path = shown(path), .from_folder = true});
     return files;
   };
   index_.AddArguments(selection.files | std::ranges::to<std::vector>());
@@ -206,8 +207,10 @@ ReleaseRenderer::Output PolicyReleases::RenderSelection(ReleaseSelection& select
   std::set<std::string> api_versions = context_.api_versions;
   ReleaseRenderer renderer(index_.options(), index_, variables_, context_, InputUse::kPolicies);
   renderer.Select({
-      .plan = [&](const input::Document& release,
-                  const VariableScope* scope) { return PlanFor(release, scope, selection.targets); },
+      .plan =
+          [&](const input::Document& release, const VariableScope* scope) {
+            return PlanFor(release, scope, selection.targets);
+          },
       .needs = [&](const std::string& path) { return selection.targets.AreIn(path); },
   });
   ReleaseRenderer::Output output = renderer.Run(std::move(files), written, sorted);
@@ -236,9 +239,8 @@ std::optional<ReleasePlan> PolicyReleases::PlanFor(const input::Document& releas
   // Argo CD deploys a plain directory file by file, and a file there may have a policy's data.
   std::erase_if(plan.paths, [&](const ReleasePlan::Path& path) {
     return !policies_.given.Contains(path.source) &&
-           std::ranges::none_of(path.parts, [&](const std::string& part) {
-             return targets.paths().contains(part);
-           });
+           std::ranges::none_of(
+               path.parts, [&](const std::string& part) { return targets.paths().contains(part); });
   });
   return plan;
 }
@@ -250,9 +252,8 @@ bool PolicyReleases::DeploysPolicies(const Deployment& deployment) {
   const auto is_target = [&](const std::string& part) { return targets.paths().contains(part); };
   return std::ranges::any_of(deployment.parts, is_target) ||
          NamesPolicyDirectory(deployment.expanded, policies_, index_) ||
-         (!deployment.is_rendered &&
-          (IsInstaller(deployment.declared) ||
-           !targets.SourcesIn(deployment.expanded, index_).empty()));
+         (!deployment.is_rendered && (IsInstaller(deployment.declared) ||
+                                      !targets.SourcesIn(deployment.expanded, index_).empty()));
 }
 
 void PolicyReleases::AddDeployment(const Deployment& deployment,
@@ -286,9 +287,9 @@ void PolicyReleases::AddReasons(PolicyDeployment& deployment,
   std::vector<UncheckedReason>& reasons = deployment.unchecked;
   if (const std::vector<OutsideChange> changes = index_.ChangesTo(deployment.declared);
       !changes.empty()) {
-    reasons.push_back({Gap::kRelease, "patched",
-                       "it is patched by " + ShownPath(changes.front().file) +
-                           ", which cannot be built"});
+    reasons.push_back(
+        {Gap::kRelease, "patched",
+         "it is patched by " + ShownPath(changes.front().file) + ", which cannot be built"});
   }
   reasons.append_range(WhyOtherRevision(deployment.expanded, index_));
   const bool has_failed_build = std::ranges::any_of(output.unchecked, [&](const auto& one) {
@@ -318,8 +319,8 @@ void PolicyReleases::AddIgnored(PolicyDeployment& deployment) {
                                                 : FieldAt(spec, {"sourceRef"});
   const GitOpsIndex::Object* git = index_.Find("GitRepository", source.StringAt("name"), release);
   const std::string root = index_.LocalDirectory(release, {}, ".");
-  SourceIgnore ignore(root,
-                      git == nullptr ? "" : FieldAt(git->document.root, {"spec"}).StringAt("ignore"));
+  SourceIgnore ignore(
+      root, git == nullptr ? "" : FieldAt(git->document.root, {"spec"}).StringAt("ignore"));
   if (git != nullptr) dependencies_.insert(git->path);
   std::vector<std::string> files;
   if (!deployment.chart.empty()) files = VisibleFilesBelow(deployment.chart);

@@ -31,8 +31,7 @@ class ReleaseSearch {
 
   // Selects a file or built directory that defines a release.
   bool AddCarrier(const std::string& path) {
-    if (index_.IsInChart(path))
-      return AddChart(index_.graph().ChartAround(base::FolderOf(path)));
+    if (index_.IsInChart(path)) return AddChart(index_.graph().ChartAround(base::FolderOf(path)));
     if (carriers_.paths().contains(path)) return false;
     carriers_.AddPath(path);
     out_.targets.AddPath(path);
@@ -59,7 +58,9 @@ class ReleaseSearch {
         SourcesWithTargets(SourcesOfTemplate(from, FileText(file.path), index_), out_.targets);
     sources_.insert_range(sources);
     if (sources.empty()) return false;
-    const auto is_given = [this](const std::string& path) { return policies_.given.Contains(path); };
+    const auto is_given = [this](const std::string& path) {
+      return policies_.given.Contains(path);
+    };
     if (std::ranges::all_of(sources, is_given)) out_.templates_of_policies.insert(file.path);
     return AddCarrier(file.path);
   }

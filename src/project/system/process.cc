@@ -96,7 +96,7 @@ base::Result<std::string> RunTool(const std::vector<std::string>& words,
   if (problem.empty()) problem = "it failed with no error message";
   // Helm and kubectl refuse their input with the status 1. Go ends a program that has run out of
   // memory with another.
-  const base::ErrorCode code = !run.exit_status       ? base::ErrorCode::kInternal
+  const base::ErrorCode code = !run.exit_status        ? base::ErrorCode::kInternal
                                : *run.exit_status == 1 ? base::ErrorCode::kRefused
                                                        : base::ErrorCode::kIo;
   return base::Error(code, words.front() + ": " + problem);

@@ -14,10 +14,10 @@
 namespace portcullis::project {
 
 // What git, Helm, kubectl or Kustomize prints on standard output. An error holds the last line that
-// it wrote to standard error, or says that there is no such program (kNotFound). Only kRefused means
-// that the input is at fault. The arguments are those of base::RunProgram. Of their own variables the tools inherit only those for logins,
-// proxies and downloads, and they see no kubeconfig
-// (docs/reference/checking-files/repositories.md).
+// it wrote to standard error, or says that there is no such program (kNotFound). Only kRefused
+// means that the input is at fault. The arguments are those of base::RunProgram. Of their own
+// variables the tools inherit only those for logins, proxies and downloads, and they see no
+// kubeconfig (docs/reference/checking-files/repositories.md).
 base::Result<std::string> RunTool(const std::vector<std::string>& words,
                                   std::vector<std::string> environment = {},
                                   base::ProgramOptions options = {});

@@ -78,7 +78,9 @@ def check_tenants_apart(promtool, test):
     ):
         case = fires_alone([], alert, "$", "")
         case["input_series"] = [{"series": key, "values": values} for key, values in series.items()]
-        case["promql_expr_test"][0]["expr"] = 'group by (alertname) (ALERTS{alertstate="firing",alertname=~".*Denials.*"})'
+        case["promql_expr_test"][0]["expr"] = (
+            'group by (alertname) (ALERTS{alertstate="firing",alertname=~".*Denials.*"})'
+        )
         test.write_text(json.dumps({"rule_files": [str(RULES)], "tests": [case]}))
         status, output, errors = run([promtool, "test", "rules", test])
         check(what, status == 0, output + errors)
