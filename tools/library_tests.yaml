@@ -255,7 +255,7 @@ src/project/config:
 src/project/coverage:
   tests: [extra/changed_since_test, extra/deployed_policies_test, extra/unchecked_inputs_test]
 src/project/policies:
-  tests: [cli/released_policies_test, extra/deployed_policies_test]
+  tests: [extra/released_policies_test, extra/deployed_policies_test]
 src/project/discovery:
   tests: [cli/documents_test, extra/repository_graph_test]
 src/project/files:
@@ -328,7 +328,7 @@ src/pipeline/gate:
   tests: [cli/baseline_test, cli/ignore_scope_test, cli/places_test, cli/results_test, extra/failed_runs_test]
   slow: [extra/baseline_*]
 src/pipeline/inputs:
-  tests: [cli/context_test, cli/exception_expiry_test, cli/false_alarms_test, cli/input_paths_test, cli/validate_kinds_test, cli/validate_repository_test]
+  tests: [cli/context_test, cli/exception_expiry_test, extra/false_alarms_test, cli/input_paths_test, cli/validate_kinds_test, cli/validate_repository_test]
   slow: [extra/input_accounting_test]
 src/pipeline/session:
   tests: [cli/exceptions_test, cli/generated_limits_test, cli/predicted_pods_test, cli/progress_test, cli/rollouts_test, cli/stored_test, cli/validate_*, cli/why_test,
