@@ -4,6 +4,7 @@
 #include <cmath>
 #include <limits>
 
+#include "apiserver/shared_parts.h"
 #include "doc/edit.h"
 #include "go/encoding.h"
 #include "go/text.h"
@@ -116,6 +117,8 @@ class Decoder {
 
  private:
   void ProbeObject(const Schema& schema, const doc::Value& value, int depth) {
+    SharedParts* parts = SharedParts::Having(value);
+    if (parts != nullptr && parts->IsClean(value, schema)) return;
     for (const doc::MapEntry& entry : value.as_map()) {
       const schema::Field* field = schema.FindField(entry.key.as_string());
       if (field == nullptr && schema.element == nullptr) {
@@ -124,6 +127,7 @@ class Decoder {
       }
       Visit(field != nullptr ? *field->schema : *schema.element, entry.value, depth + 1);
     }
+    if (parts != nullptr && !found_) parts->SetClean(value, schema);
   }
 
   void VisitObject(const Schema& schema, const doc::Value& value, int depth) {

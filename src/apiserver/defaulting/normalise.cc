@@ -1,9 +1,11 @@
 #include <cstdio>
 #include <span>
 #include <string>
+#include <utility>
 
 #include "apiserver/defaulting/rules.h"
 #include "apiserver/defaulting/steps.h"
+#include "apiserver/shared_parts.h"
 #include "go/encoding.h"
 #include "go/text.h"
 #include "go/time.h"
@@ -142,6 +144,25 @@ doc::Value NormaliseObject(Workspace& workspace, const doc::Value& value,
   return fields.changed() ? fields.Build() : value;
 }
 
+doc::Value NormaliseObjectOnce(Workspace& workspace, const doc::Value& value,
+                               const schema::Schema& schema) {
+  SharedParts* parts = SharedParts::Having(value);
+  if (parts == nullptr) return NormaliseObject(workspace, value, schema);
+  const SharedParts::Circumstances circumstances{&schema, workspace.root, workspace.rules,
+                                                 workspace.stored, workspace.warnings != nullptr};
+  if (const doc::Value* known = parts->Defaulted(value, circumstances)) return *known;
+  const auto count_warnings = [&] {
+    return workspace.warnings == nullptr ? 0 : workspace.warnings->size();
+  };
+  const std::size_t warnings = count_warnings();
+  base::Arena* arena = std::exchange(workspace.arena, &parts->arena());
+  const doc::Value result = NormaliseObject(workspace, value, schema);
+  workspace.arena = arena;
+  // A part with an unknown field must be warned of in each copy.
+  if (count_warnings() == warnings) parts->SetDefaulted(value, circumstances, result);
+  return result;
+}
+
 doc::Value NormaliseMap(Workspace& workspace, const doc::Value& value,
                         const schema::Schema& schema) {
   const schema::Schema& element = *schema.element;
@@ -215,7 +236,7 @@ doc::Value Normalise(Workspace& workspace, const doc::Value& value, const schema
   base::Arena& arena = *workspace.arena;
   switch (schema.kind) {
     case schema::NodeKind::kObject:
-      return value.is_map() ? NormaliseObject(workspace, value, schema) : value;
+      return value.is_map() ? NormaliseObjectOnce(workspace, value, schema) : value;
     case schema::NodeKind::kMap:
       return value.is_map() ? NormaliseMap(workspace, value, schema) : value;
     case schema::NodeKind::kList:

@@ -98,6 +98,7 @@ const engine::ManifestResult& FindingFilter::Start(const input::Document& docume
   document_ = &document;
   result_ = &result;
   recordable_.reset();
+  parts_.reset();
   ask_about_invalid_field_ = nullptr;
   is_made_by_tool_.reset();
   later_failures_.clear();
@@ -175,6 +176,8 @@ project::ViolationSearch::Check FindingFilter::CheckOf(const policy::ResultRow& 
                                                        RowPath path) {
   return [this, &failed, path, validation = ValidationOf(failed),
           first = FirstValidationFor(failed)](const doc::Value& object) {
+    if (!parts_) parts_.emplace(document_->root);
+    const apiserver::SharedParts::Use use(*parts_);
     // The engine expects objects that the API server can decode.
     if (!world::CheckChangedObject(object, session_.types()).refusal.empty())
       return project::CheckResult{project::CheckResult::State::kError, {}};

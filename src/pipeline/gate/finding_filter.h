@@ -19,6 +19,7 @@
 #include <utility>
 #include <vector>
 
+#include "apiserver/shared_parts.h"
 #include "baseline/check_reads.h"
 #include "baseline/excuses.h"
 #include "pipeline/session/session.h"
@@ -174,6 +175,7 @@ class FindingFilter {
   std::deque<policy::ResultRow> later_failures_;  // owns the rows that NextFailure returns
   std::vector<policy::ResultRow> hidden_;
   std::size_t suppressed_ = 0;
+  std::optional<apiserver::SharedParts> parts_;  // of the document, once a search needs them
   base::Arena arena_;
   base::Arena scratch_;  // reset for each evaluation
 };
