@@ -77,7 +77,7 @@ void DataThatNoRuleWantsOutlastsAReplacement(PromiseCluster& c) {
   c.AddTrigger("a");
   c.Rest();
   const Names before = c.Identities(data);
-  c.Apply({.objects = {kClaim.Named("other"), kPassword.Named("other"), kOwnerBinding}});
+  c.Apply({.objects = {kClaim, kPassword, kOwnerBinding}, .label = "mistyped"});
   c.Rest();
   c.RemoveTrigger("a");
   c.AddTrigger("a");
