@@ -155,9 +155,10 @@ class Update {
 
   void CountGeneration() {
     const doc::Value generation = doc::FieldAt(doc::FieldAt(old_, "metadata"), "generation");
-    if (!generation.is_int() || !AsksForChange()) return;
+    // A CSIDriver gets its first generation when it is updated.
+    if ((!generation.is_int() && kind_.kind != "CSIDriver") || !AsksForChange()) return;
     Set("metadata", With(doc::FieldAt(object_, "metadata"), "generation",
-                         doc::Value::Int(generation.as_int() + 1)));
+                         doc::Value::Int(generation.is_int() ? generation.as_int() + 1 : 1)));
   }
 
   // What a Service was given stays with it, as far as its type still needs it.
