@@ -1,6 +1,7 @@
 #include "baseline/comparison.h"
 
 #include <algorithm>
+#include <ranges>
 #include <tuple>
 
 #include "baseline/namesakes.h"
@@ -142,7 +143,9 @@ bool Comparison::Accept(const Identity& id, const Observation& observed, const F
   if (reason == nullptr && !observed.former_field.empty())
     reason = Take(InFormerField(id, observed), observed);
   for (const Identity& former : observed.former_ids) {
-    if (reason == nullptr) reason = Take(former, observed);
+    if (reason != nullptr) break;
+    reason = Take(former, observed);
+    if (reason != nullptr) own_reasons_.emplace(id, observed.reason);
   }
   if (reason == nullptr && fallback && !Has(id) && !IsRecordedByCommand(id)) reason = fallback(id);
   Entry& seen =
@@ -226,6 +229,10 @@ std::vector<Entry> Comparison::Observed() const {
   std::vector<Entry> entries;
   for (const auto& [id, seen] : observed_) {
     entries.push_back(seen);
+    // An entry for several problems had the text of one of them, unless a user has edited it.
+    if (own_reasons_.contains(id) &&
+        std::ranges::contains(own_reasons_ | std::views::values, seen.reason))
+      entries.back().reason = own_reasons_.at(id);
     if (id.section == Section::kFindings) entries.back().scope.command.clear();
   }
   return entries;

@@ -138,6 +138,8 @@ class Comparison {
   // Maps Kind/namespace/name to all sources and releases that are known to have such an object.
   std::map<std::string, std::set<Identity>> namesakes_;
   std::map<Identity, Entry> observed_;
+  // The default reason of each problem that was accepted under one of its `former_ids`.
+  std::map<Identity, std::string> own_reasons_;
   std::size_t moved_ = 0;
 };
 

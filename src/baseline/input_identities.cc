@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <iterator>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -262,7 +263,8 @@ std::optional<BuiltWarning> IdentifyBuiltWarning(const base::Error& warning,
   const std::string field = FieldOf(warning, *policy);
   BuiltWarning out{IdentityInObject(warning, *policy, field)};
   out.id.source = policies.SourceOf(*policy);
-  for (const input::Document& plain : policies.PlainFormsOf(*policy)) {
+  // Of several policies with one name, the last was evaluated, so its entries are tried first.
+  for (const input::Document& plain : policies.PlainFormsOf(*policy) | std::views::reverse) {
     out.former.push_back(project::IsRendered(plain.input)
                              ? IdentityInText(warning, plain.input)
                              : IdentityInObject(warning, plain, field));

@@ -346,3 +346,15 @@ class BuiltWarnings(Released):
         )
         self.mistake("typo", "hostNetwrk")
         self.cli("check --strict --baseline b.yaml", 1)
+
+    def test_an_entry_of_0_10_is_narrowed_to_each_of_its_policies(self):
+        for name in "a", "b":
+            self.write(f"policies/{name}.yaml", validating(name, "false", resources=["secrets"]))
+        self.listing("ipc.yaml", "a.yaml", "b.yaml")
+        entry = {"path": "policies (rendered)", "code": "not-found", "count": 2, "command": "apply"}
+        own = [f"ValidatingPolicy {name} matched no resource" for name in "ab"]
+        for reason, expected in (own[0], own), ("for later", ["for later"] * 2):
+            self.write("b.yaml", {"version": 4, "findings": [], "warnings": [entry | {"reason": reason}]})
+            self.cli("apply --baseline b.yaml", 0)
+            self.cli("apply --baseline b.yaml --update-baseline", 0)
+            self.assertEqual([one["reason"] for one in yaml.safe_load(self.read("b.yaml"))["warnings"]], expected)

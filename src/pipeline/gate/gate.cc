@@ -271,8 +271,7 @@ bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* o
     if (is_error) return baseline::OldIdentitiesOfError(error, hidden(hiding), old_files);
     if (!built)
       return baseline::OldIdentitiesOfWarning(warnings_.IdentityOf(error, hidden(hiding)));
-    // Of several policies with one name, the last was evaluated.
-    return baseline::OldIdentitiesOfWarning(built->former.empty() ? id : built->former.back());
+    return baseline::OldIdentitiesOfWarning(built->former.empty() ? id : built->former.front());
   };
   const bool has_path = error.message.contains(error.path);
   // Do not record the error message of Helm or Kustomize, because it may quote a value or a patch.
