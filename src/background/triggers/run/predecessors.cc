@@ -37,6 +37,13 @@ bool HasTriggerLabelOfRule(const Value& live) {
   return MayBeOriginal(WithMetadata(live, "managedFields", owners_of_uid.Build(arena), arena));
 }
 
+// Returns true if somebody has given the object the labels of another trigger since a rule last
+// wanted it, as a backup tool does that updates existing objects.
+bool WasRestoredOver(const Value& live, const ObjectNote& note) {
+  return note.is_confirmed && !note.trigger.HasUid(GenerateLabel(live, "trigger-uid")) &&
+         !HasTriggerLabelOfRule(live);
+}
+
 // Returns true if the trigger equals the deleted one for which a rule last wanted `live`, and was
 // created within the grace period. Equal triggers can belong to different people if a rule reads
 // the requester, or if their Namespace is new.
@@ -101,11 +108,6 @@ base::Result<std::vector<ObjectRef>> Predecessors::LeftObjects() const {
     if (answer != Predecessor::kNo) out.push_back(std::move(left.object));
   }
   return out;
-}
-
-bool WasRestoredOver(const Value& live, const ObjectNote& note) {
-  return note.is_confirmed && !note.trigger.HasUid(GenerateLabel(live, "trigger-uid")) &&
-         !HasTriggerLabelOfRule(live);
 }
 
 base::Result<bool> HasLostNamespace(ClusterClient& client, const Value& live, std::int64_t since) {

@@ -31,10 +31,6 @@ struct Predecessors {
   base::Result<std::vector<ObjectRef>> LeftObjects() const;
 };
 
-// Returns true if somebody has given the object the labels of another trigger since a rule last
-// wanted it, as a backup tool does that updates existing objects.
-bool WasRestoredOver(const doc::Value& live, const ObjectNote& note);
-
 // Returns true if the deleted trigger of this generated object was a Namespace. It is also true if
 // the trigger's Namespace is gone, is terminating, or was created after the Unix second `since`.
 base::Result<bool> HasLostNamespace(ClusterClient& client, const doc::Value& live,
