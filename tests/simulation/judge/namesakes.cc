@@ -1,6 +1,7 @@
 #include "judge/namesakes.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include "judge/origin.h"
 #include "judge/sorts.h"
@@ -8,16 +9,26 @@
 namespace portcullis::simulation {
 namespace {
 
-// Returns whether the trigger is as its predecessor last was, and no rule reads its requester.
-bool LooksUnchanged(const Timeline& past, const Value& predecessor, const Value& trigger,
+// Returns whether the trigger is like `version` of its predecessor, and no rule reads its
+// requester.
+bool LooksUnchanged(const Timeline& past, const Value& version, const Value& trigger,
                     const Moment& moment) {
   const auto found = moment.objects.find(KeyOfObject(trigger));
   const auto reads_requester = [&](const Wish& wish) {
     return UidOf(wish.trigger) == UidOf(trigger) && wish.rule->ReadsRequester();
   };
   return found != moment.objects.end() && UidOf(found->second) == UidOf(trigger) &&
-         FieldsOf(found->second) == FieldsOf(past.EndOf(predecessor)->before) &&
+         FieldsOf(found->second) == FieldsOf(version) &&
          std::ranges::none_of(past.WishesAt(moment), reads_requester);
+}
+
+// Returns the version in which the rules last wanted the object for this deleted trigger.
+Value LastWantingVersion(const Timeline& past, const Value& trigger, const Value& object) {
+  const Write& end = *past.EndOf(trigger);
+  for (const Moment& moment : past.Between(0, end.time) | std::views::reverse) {
+    if (past.IsWantedFor(trigger, object, moment)) return moment.objects.at(KeyOfObject(trigger));
+  }
+  return end.before;
 }
 
 }  // namespace
@@ -67,9 +78,13 @@ Certainty Inherits(const Timeline& past, const Value& object, const Value& trigg
   // Trouble can delay the beginning of the grace period.
   const std::uint64_t latest = past.HasTrouble(gone, deadline) ? kForever : deadline + kFewSeconds;
   const auto is_unchanged = [&](const Moment& moment) {
-    return LooksUnchanged(past, predecessor, trigger, moment);
+    return LooksUnchanged(past, past.EndOf(predecessor)->before, trigger, moment);
   };
-  if (created > latest || std::ranges::none_of(past.Between(created, latest), is_unchanged))
+  const Value wanting = LastWantingVersion(past, predecessor, object);
+  const auto may_be_unchanged = [&](const Moment& moment) {
+    return is_unchanged(moment) || LooksUnchanged(past, wanting, trigger, moment);
+  };
+  if (created > latest || std::ranges::none_of(past.Between(created, latest), may_be_unchanged))
     return Certainty::kNo;
   const std::uint64_t seen = past.HasTrouble(created, created + kFewSeconds)
                                  ? past.evidence().rest
