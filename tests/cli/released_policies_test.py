@@ -349,7 +349,9 @@ class BuiltWarnings(Released):
 
     def test_an_entry_of_0_10_is_narrowed_to_each_of_its_policies(self):
         for name in "a", "b":
-            self.write(f"policies/{name}.yaml", validating(name, "false", resources=["secrets"]))
+            policy = validating(name, "false")
+            policy["spec"]["matchConditions"] = [{"name": "never", "expression": "object.metadata.name == 'other'"}]
+            self.write(f"policies/{name}.yaml", policy)
         self.listing("ipc.yaml", "a.yaml", "b.yaml")
         entry = {"path": "policies (rendered)", "code": "not-found", "count": 2, "command": "apply"}
         own = [f"ValidatingPolicy {name} matched no resource" for name in "ab"]
