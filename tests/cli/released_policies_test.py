@@ -226,6 +226,14 @@ class SeveralClusters(Released):
         self.write("apps/pod.yaml", pod())
         self.cli("apply -r .", 0)
 
+    def test_an_exception_that_ends_in_one_cluster_makes_a_version(self):
+        self.write("policies/p.yaml", HOST_PID, EXCEPTION)
+        for ended, lasting in ("dev", "prod"), ("prod", "dev"):
+            for name, end in (ended, "2020-01-01"), (lasting, "2999-01-01"):
+                labels = {"labels": {"cleanup.kyverno.io/ttl": end}}
+                self.write(f"clusters/{name}/policies.yaml", flux("./policies", commonMetadata=labels))
+            self.cli("apply", 1, "fail: 1", "2 versions of the policies")
+
     def test_an_environment_chooses_its_version(self):
         self.environments("dev", "prod", "other")
         self.write("clusters/other/pod.yaml", pod("other"))

@@ -7,6 +7,7 @@
 
 #include "base/join.h"
 #include "doc/edit.h"
+#include "model/exception.h"
 #include "project/policies/clusters.h"
 
 namespace portcullis::project {
@@ -23,15 +24,18 @@ std::string KeyOf(const ChosenDocument& one) {
          std::string(metadata.StringAt("name"));
 }
 
-// Returns true if both objects give the same verdicts. A policy's labels decide nothing, and Helm
-// and Flux add some for each release.
+// Returns true if both objects give the same verdicts. Helm and Flux add labels for each release,
+// and only the label that ends a policy or exception decides anything.
 bool JudgeAlike(input::DocumentRole role, const doc::Value& a, const doc::Value& b) {
   if (!input::IsPolicyRole(role)) return doc::DataEqual(a, b);
   base::Arena arena;
   const auto unlabelled = [&arena](const doc::Value& object) {
     return doc::RemoveAt(arena, object, doc::Path{"metadata", "labels"}).value_or(object);
   };
-  return doc::DataEqual(unlabelled(a), unlabelled(b));
+  const auto end_of = [](const doc::Value& object) {
+    return FieldAt(object, {"metadata", "labels"}).StringAt(model::kTtlLabel);
+  };
+  return end_of(a) == end_of(b) && doc::DataEqual(unlabelled(a), unlabelled(b));
 }
 
 bool IsUnchanged(const ChosenDocument& one) {
