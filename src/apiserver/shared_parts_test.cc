@@ -19,9 +19,12 @@ std::string Examine(const doc::Value& object, bool warns, base::Arena& arena) {
   const schema::TypeTable& types = schema::TypeTable::Builtin();
   const DecodeCheck check = CheckDecode(*types.FindKindOf(object)->schema, object);
   std::vector<std::string> texts = check.unknown_fields;
-  const doc::Value once = Default(object, types, arena, {.warnings = warns ? &texts : nullptr});
+  DefaultOptions options;
+  options.warnings = warns ? &texts : nullptr;
+  const doc::Value once = Default(object, types, arena, options);
   texts.push_back(json::ToString(once));
-  texts.push_back(json::ToString(Default(once, types, arena, {.stored = true})));
+  options.stored = true;
+  texts.push_back(json::ToString(Default(once, types, arena, options)));
   return check.error + testing::PrintToString(texts);
 }
 
