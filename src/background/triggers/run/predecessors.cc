@@ -74,9 +74,7 @@ base::Result<Predecessor> Predecessors::HaveLeft(const ObjectRef& ref, const Val
       (!is_known_original && !MayBeOriginal(live)))
     return Predecessor::kNo;
   const std::int64_t created = CreationOf(live).seconds;
-  // A backup tool has written the saved object over the one that a rule had made for this trigger.
-  if (created >= CreationOf(object).seconds && !HasTriggerLabelOfRule(live))
-    return Predecessor::kNo;
+  if (WasRestoredOverObjectOf(object, live)) return Predecessor::kNo;
   const std::string key = TriggerKeyOf(catalog, ref, live);
   const bool has_same_name = key == TriggerKeyOf(trigger);
   // If the holder's name is unknown, a trigger that is older than the object has existed beside the
@@ -108,6 +106,10 @@ base::Result<std::vector<ObjectRef>> Predecessors::LeftObjects() const {
     if (answer != Predecessor::kNo) out.push_back(std::move(left.object));
   }
   return out;
+}
+
+bool WasRestoredOverObjectOf(const Value& trigger, const Value& live) {
+  return CreationOf(live).seconds >= CreationOf(trigger).seconds && !HasTriggerLabelOfRule(live);
 }
 
 base::Result<bool> HasLostNamespace(ClusterClient& client, const Value& live, std::int64_t since) {

@@ -31,6 +31,10 @@ struct Predecessors {
   base::Result<std::vector<ObjectRef>> LeftObjects() const;
 };
 
+// Returns true if a backup tool has written the object of an earlier trigger over the one that a
+// rule had made for `trigger`.
+bool WasRestoredOverObjectOf(const doc::Value& trigger, const doc::Value& live);
+
 // Returns true if the deleted trigger of this generated object was a Namespace. It is also true if
 // the trigger's Namespace is gone, is terminating, or was created after the Unix second `since`.
 base::Result<bool> HasLostNamespace(ClusterClient& client, const doc::Value& live,
