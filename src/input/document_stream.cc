@@ -435,17 +435,25 @@ DocumentStream::Step DocumentStream::ReadJson() {
   const std::string_view text = StartRoot(window_.text().substr(0, end));
   base::Result<doc::Value> root =
       json::Parse(text, *arena_, {.input_outlives = true, .strict = true});
-  if (root.ok()) {
+  const auto accept = [&](const doc::Value& value) {
     window_.Consume(end);
     file_has_content_ = true;
     after_json_ = true;
-    return AcceptRoot(doc::SourceText(text, line, column), *root);
-  }
+    return AcceptRoot(doc::SourceText(text, line, column), value);
+  };
+  if (root.ok()) return accept(*root);
   base::Error error = root.TakeError();
   HideQuotes(text, error.message);
   error.span.file = file_->path;
   if (error.span.line == 1) error.span.column += column;
   error.span.line += line - 1;
+  if (error.code == base::ErrorCode::kDuplicate) {
+    root = json::Parse(text, *arena_, {.input_outlives = true});
+    if (root.ok() && MayRepeatKeys(*file_, *root)) {
+      Report(Severity::kWarning, std::move(error));
+      return accept(*root);
+    }
+  }
   const std::size_t next = window_.text().find_first_not_of(kBlank, end);
   const bool more_json = next != std::string_view::npos &&
                          (window_.text()[next] == '{' || window_.text()[next] == '[');
@@ -515,11 +523,7 @@ DocumentStream::Step DocumentStream::ReadYaml(const HeadFilter& filter,
     error.span.file = file_->path;
     std::optional<doc::Value> lenient =
         file_->may_repeat_keys ? ObjectWithLastKeys(text, *arena_, options, error) : std::nullopt;
-    // In a policy or exception, the lost value may be a rule. Such a document is still read if a
-    // search has found it among manifests, or if a tool has made it.
-    if (lenient && !file_->from_folder && !file_->text && file_->spool == nullptr &&
-        IsPolicyRole(RoleOf(lenient->StringAt("apiVersion"), lenient->StringAt("kind"))))
-      lenient.reset();
+    if (lenient && !MayRepeatKeys(*file_, *lenient)) lenient.reset();
     Report(lenient ? Severity::kWarning : Severity::kError, std::move(error));
     file_has_object_ = true;
     if (!lenient) return Step::kGoOn;

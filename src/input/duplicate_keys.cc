@@ -9,6 +9,8 @@
 
 #include "yaml/repeated_keys.h"
 
+#include "input/document.h"
+
 namespace portcullis::input {
 namespace {
 
@@ -36,6 +38,16 @@ std::optional<doc::Value> ObjectWithLastKeys(std::string_view text, base::Arena&
   if (lines.find("\nkind:") != lines.rfind("\nkind:")) return std::nullopt;
   error.hint += "; kubectl and Helm use the last value, but Kustomize and Flux refuse the file";
   return *root;
+}
+
+bool MayRepeatKeys(const InputFile& file, const doc::Value& object) {
+  const std::string_view api_version = object.StringAt("apiVersion");
+  const std::string_view kind = object.StringAt("kind");
+  if (!file.may_repeat_keys || api_version.empty() || kind.empty()) return false;
+  // In a policy or exception, the lost value may be a rule. Such a document is still read if a
+  // search has found it among manifests, or if a tool has made it.
+  return !IsPolicyRole(RoleOf(api_version, kind)) || file.from_folder || file.text ||
+         file.spool != nullptr;
 }
 
 }  // namespace portcullis::input

@@ -1,11 +1,12 @@
 #ifndef PORTCULLIS_INPUT_DUPLICATE_KEYS_H_
 #define PORTCULLIS_INPUT_DUPLICATE_KEYS_H_
 
-// Handles YAML documents in which a key is repeated. The functions are pure.
+// Handles documents in which a key is repeated. The functions are pure.
 
 #include <optional>
 #include <string_view>
 
+#include "input/files.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::input {
@@ -19,6 +20,9 @@ void ShortenRepeated(base::Error& error);
 // would be lost.
 std::optional<doc::Value> ObjectWithLastKeys(std::string_view text, base::Arena& arena,
                                              const yaml::ReadOptions& options, base::Error& error);
+
+// Returns true if a repeated key in `object`, which comes from `file`, is only a warning.
+bool MayRepeatKeys(const InputFile& file, const doc::Value& object);
 
 }  // namespace portcullis::input
 

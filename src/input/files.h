@@ -46,7 +46,7 @@ struct InputFile {
   // The apiVersion and kind of its objects; null if they are not known.
   using Types = std::vector<std::pair<std::string, std::string>>;
   std::shared_ptr<const Types> types = nullptr;
-  bool may_repeat_keys = false;  // in a YAML object, a repeated key is only a warning
+  bool may_repeat_keys = false;  // in an object, a repeated key is only a warning
 };
 
 // A text in memory as an input; `name` stands for the file in messages.
