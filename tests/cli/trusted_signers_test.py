@@ -1,6 +1,7 @@
 """In a classic rule, only the current word of a signer that the rule names counts (docs/reference/signatures.md)."""
 
 import json
+import shutil
 
 import pytest
 from registries import (
@@ -147,6 +148,7 @@ class Signers(Scenario):
             self.expect([scanned([either])], [attested("outage", (OLD, scan(0, 1)))], [])
             self.assertNotEqual(down.requests, [])
 
+    @pytest.mark.skipif(not shutil.which("cosign"), reason="cosign is not installed")
     def test_scans_that_cosign_has_attested(self):
         with Front(registry) as front:
             retired, current = Cosign(front, "retired"), Cosign(front, "current")

@@ -15,6 +15,7 @@ TABLE = "tools/library_tests.yaml"
 EXTRA = {
     "baseline_releases_test",
     "baseline_routes_test",
+    "baseline_secret_patches_test",
     "baseline_versions_test",
     "changed_since_test",
     "chart_platforms_test",
