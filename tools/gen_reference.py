@@ -138,6 +138,12 @@ def chart_values() -> str:
     )
 
 
+def plain_summary(template: str) -> str:
+    """Return an alert's summary with its labels in capitals, and without its optional parts."""
+    always = re.sub(r"{{ with .*?{{ end }}", "", template)
+    return re.sub(r"{{ \$labels\.(\w+) }}", lambda label: label[1].upper(), always)
+
+
 def metrics() -> str:
     code = sources("src")
     # Find each metric's name, type and help text. A metric without a type is a counter.
@@ -186,9 +192,7 @@ def metrics() -> str:
                 f"`{rule['alert']}`",
                 rule["labels"]["severity"],
                 rule.get("for", ""),
-                markdown(
-                    re.sub(r"{{ \$labels\.(\w+) }}", lambda label: label[1].upper(), rule["annotations"]["summary"])
-                ),
+                markdown(plain_summary(rule["annotations"]["summary"])),
             ]
             for rule in alerts
         ),

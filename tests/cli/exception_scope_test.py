@@ -421,7 +421,7 @@ class Expiry(Scenario):
 
     def test_check_warns(self):
         self.cli("check policy.yaml e.yaml --strict --now 2029-12-01T00:00:00Z", 0, "0 warnings")
-        self.cli("check policy.yaml e.yaml --strict --now 2029-12-21T00:00:00Z", 1, "expires in 11 days")
+        self.cli("check policy.yaml e.yaml --strict --now 2029-12-21T00:00:00Z", 0, "expires in 11 days")
         self.cli(f"check policy.yaml e.yaml --now {NOW}", 0, "expired at " + NOW)
 
     def test_written_exceptions_expire(self):

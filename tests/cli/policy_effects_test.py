@@ -68,7 +68,7 @@ class Webhook(Server):
 
     def denials(self):
         found = re.findall(r'^portcullis_policy_denials_total\{.*policy="(.*)"\} (\d+)', self.get("/metrics")[1], re.M)
-        return {policy: int(count) for policy, count in found}
+        return {policy: int(count) for policy, count in found if count != "0"}
 
 
 def test_changes_are_logged_without_values():
@@ -186,6 +186,7 @@ def test_only_real_denials_are_counted():
         assert server.send("validate", pod())["allowed"]
         assert not server.send("validate", pod(hostPID=True), dryRun=True)["allowed"]
         assert server.denials() == {}
+        assert re.search(r'^portcullis_policy_denials_total\{.*policy="denies"\} 0$', server.get("/metrics")[1], re.M)
         server.send("validate", pod(hostPID=True), times=2)
         server.send("mutate", pod())
         assert server.denials() == {"denies": 2, "fails": 2, "two-rules": 2, "broken": 1}
