@@ -33,6 +33,8 @@ add_test(NAME namespace_simulation COMMAND controller_simulator --namespaces $<I
 add_test(NAME share_simulation COMMAND controller_simulator --shares $<IF:$<CONFIG:Release>,100,3>)
 add_test(NAME project_simulation COMMAND controller_simulator --projects $<IF:$<CONFIG:Release>,100,3>)
 add_test(NAME operator_simulation COMMAND controller_simulator --operators $<IF:$<CONFIG:Release>,100,3>)
+# A tool restores a binding over a new one, and the trigger stops wanting it before the takeover.
+add_test(NAME restored_binding COMMAND controller_simulator --operators 1 7700139)
 add_test(NAME simulated_api_server COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/contract.py $<TARGET_FILE:controller_simulator>)
 
 add_executable(promise_examples promise_examples.cc)

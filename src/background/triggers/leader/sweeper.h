@@ -28,6 +28,8 @@ class Sweeper {
  public:
   // Is called if a sweep finds that `keeper` wants the suspect.
   using Wanted = std::function<void(const Suspect& suspect, const Keeper& keeper)>;
+  // Is called if a sweep finds that the suspect is gone, or has another holder.
+  using Dismissed = std::function<void(const Suspect& suspect)>;
   enum class Haste : std::uint8_t {
     // A suspect that has a verdict keeps it.
     kNone,
@@ -40,7 +42,7 @@ class Sweeper {
   // `rules` is Checkpoint::rules, and must outlive this object. `revoking` is told whether a sweep
   // of access with Haste::kFirst is running.
   Sweeper(Environment& env, std::shared_ptr<GenerateRecords> records,
-          const std::map<std::string, RuleRecord>& rules, Wanted wanted,
+          const std::map<std::string, RuleRecord>& rules, Wanted wanted, Dismissed dismissed,
           std::function<void(bool)> revoking);
 
   // The sweep starts no earlier than after `delay` milliseconds.
@@ -115,6 +117,7 @@ class Sweeper {
   const std::shared_ptr<GenerateRecords> records_;
   const std::map<std::string, RuleRecord>& rules_;
   const Wanted wanted_;
+  const Dismissed dismissed_;
   const std::function<void(bool)> revoking_;
   // The key is the UID of the object.
   std::map<std::string, Entry> entries_;
