@@ -64,9 +64,12 @@ class RequestJudge {
     const auto lives = [&](const Value& object) {
       return object.is_null() || !past_.LifeOf(UidOf(object)).back()->after.is_null();
     };
+    // A new leader may swap two reviews of one creation (limits.md, "Clocks").
+    const bool keeps_order =
+        rule.fails_closed && !past_.MayChangeLeader(request.time, request.time + kFewSeconds);
     const auto is_claimed_first = [&](const FalseReview& review) {
       return UidOf(review.own_object) == UidOf(request.object()) &&
-             !(review.follows_real_review && rule.fails_closed);
+             !(review.follows_real_review && keeps_order);
     };
     const bool is_predicted = !request.before.is_null() && !past_.evidence().false_reviews.empty();
     const Value space = past_.At(Fill("namespaces//%1", {HomeOf(request.object())}), request.time);
