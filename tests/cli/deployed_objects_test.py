@@ -187,7 +187,7 @@ class BothCommands(Scenario):
         self.write("twice.yaml", dump(pod(hostPID=False)) + "  hostPID: true\n")
         self.cli("validate . --strict", 3, "hostPID")
         self.cli("apply -r .", 1, "sharing the host PID namespace")
-        self.cli("apply -r twice.yaml", 2, "already set")
+        self.cli("apply -r twice.yaml", 1, "already set", "sharing the host PID namespace")
 
     def test_accept_excuses_an_object_that_an_overlay_completes(self):
         bare = deployment()

@@ -202,6 +202,11 @@ class OneRelease(Released):
         self.cli("diff --since main", 1, "now denied")
         self.cli("apply --changed-since main", 1, "fail: 1")
 
+    def test_a_namespace_does_not_change_a_cluster_wide_policy(self):
+        self.write("policies/p.yaml", HOST_PID)
+        self.write("clusters/release.yaml", flux("./policies", targetNamespace="kyverno"))
+        self.cli("apply", 1, "fail: 1", absent="changes")
+
     def test_outside_git_the_resources_have_the_release(self):
         self.write("policies/p.yaml", LAX)
         self.write("apps/release.yaml", flux("./policies", patches=setting(FORBIDS_PID)))
@@ -358,9 +363,11 @@ class BuiltWarnings(Released):
     def test_an_entry_of_0_10_is_narrowed_to_each_of_its_policies(self):
         for name in "a", "b":
             policy = validating(name, "false")
-            policy["spec"]["matchConditions"] = [{"name": "never", "expression": "object.metadata.name == 'other'"}]
+            [rule] = policy["spec"]["matchConstraints"]["resourceRules"]
+            policy["spec"]["matchConstraints"] = {"resourceRules": [rule | {"resources": ["secrets"]}]}
             self.write(f"policies/{name}.yaml", policy)
-        self.listing("ipc.yaml", "a.yaml", "b.yaml")
+        self.mistake("typo", "hostIPC")
+        self.listing("ipc.yaml", "typo.yaml", "a.yaml", "b.yaml")
         entry = {"path": "policies (rendered)", "code": "not-found", "count": 2, "command": "apply"}
         own = [f"ValidatingPolicy {name} matched no resource" for name in "ab"]
         for reason, expected in (own[0], own), ("for later", ["for later"] * 2):

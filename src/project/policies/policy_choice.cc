@@ -17,29 +17,38 @@ std::string TitleOf(const input::Document& document) {
   return std::string(document.kind) + " " + std::string(document.name());
 }
 
+// Kustomize gives its namespace to cluster-wide policies too, and the API server drops it.
+bool IsClusterWide(const input::Document& document) {
+  const std::string_view kind = document.kind;
+  return input::IsPolicyRole(document.role) && document.role != input::DocumentRole::kException &&
+         kind != "Policy" && kind != "CleanupPolicy" && !kind.starts_with("Namespaced");
+}
+
 // Returns the kind, namespace and name that the document has in a cluster.
 std::string KeyOf(const ChosenDocument& one) {
   const doc::Value metadata = FieldAt(one.object(), {"metadata"});
-  return std::string(one.document.kind) + " " + std::string(metadata.StringAt("namespace")) + "/" +
-         std::string(metadata.StringAt("name"));
+  const std::string ns(IsClusterWide(one.document) ? "" : metadata.StringAt("namespace"));
+  return std::string(one.document.kind) + " " + ns + "/" + std::string(metadata.StringAt("name"));
 }
 
-// Returns true if both objects give the same verdicts. Helm and Flux add labels for each release,
-// and only the label that ends a policy or exception decides anything.
-bool JudgeAlike(input::DocumentRole role, const doc::Value& a, const doc::Value& b) {
-  if (!input::IsPolicyRole(role)) return doc::DataEqual(a, b);
+// Returns true if two forms of the document `of` give the same verdicts. Helm and Flux add labels
+// for each release, and only the label that ends a policy or exception decides anything.
+bool JudgeAlike(const input::Document& of, const doc::Value& a, const doc::Value& b) {
+  if (!input::IsPolicyRole(of.role)) return doc::DataEqual(a, b);
   base::Arena arena;
-  const auto unlabelled = [&arena](const doc::Value& object) {
+  const auto essence = [&](doc::Value object) {
+    if (IsClusterWide(of))
+      object = doc::RemoveAt(arena, object, doc::Path{"metadata", "namespace"}).value_or(object);
     return doc::RemoveAt(arena, object, doc::Path{"metadata", "labels"}).value_or(object);
   };
   const auto end_of = [](const doc::Value& object) {
     return FieldAt(object, {"metadata", "labels"}).StringAt(model::kTtlLabel);
   };
-  return end_of(a) == end_of(b) && doc::DataEqual(unlabelled(a), unlabelled(b));
+  return end_of(a) == end_of(b) && doc::DataEqual(essence(a), essence(b));
 }
 
 bool IsUnchanged(const ChosenDocument& one) {
-  return one.plain != nullptr && JudgeAlike(one.document.role, one.plain->root, one.object());
+  return one.plain != nullptr && JudgeAlike(one.document, one.plain->root, one.object());
 }
 
 bool AreSameVersion(const std::vector<ChosenDocument>& a, const std::vector<ChosenDocument>& b) {
@@ -49,7 +58,7 @@ bool AreSameVersion(const std::vector<ChosenDocument>& a, const std::vector<Chos
     return sorted;
   };
   return std::ranges::equal(by_key(a), by_key(b), [](const auto& x, const auto& y) {
-    return JudgeAlike(x.second->document.role, x.second->object(), y.second->object());
+    return JudgeAlike(x.second->document, x.second->object(), y.second->object());
   });
 }
 
@@ -183,7 +192,7 @@ PolicyChoice::Effect PolicyChoice::EffectOf(const PolicyDeployment& deployment) 
     if (IsDirectory(one.file) && first != last) one.file = FileOf(*first->second);
     if (!IsTaken(deployment, one.file)) continue;
     for (const auto& [title, plain] : std::ranges::subrange(first, last)) {
-      const bool is_equal = JudgeAlike(document.role, plain->root, document.root);
+      const bool is_equal = JudgeAlike(document, plain->root, document.root);
       if (one.plain == nullptr || is_equal) one.plain = plain;
       if (!is_equal) continue;
       // The plain document has the better locations. But two texts of one name must not be mixed.
