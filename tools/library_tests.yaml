@@ -231,7 +231,7 @@ src/background:
   tests: [unit/pc_journal_test, cli/generated_values_test, cli/namesake_kinds_test, cli/namespace_scope_test]
   e2e: [controllers, reports]
 src/background/triggers:
-  tests: [ctest/*_simulation, ctest/promise_examples, ctest/race_examples, ctest/repeated_creation]
+  tests: [ctest/*_simulation, ctest/promise_examples, ctest/race_examples, ctest/repeated_creation, ctest/restored_binding]
   e2e: [callers, controller_chaos, creators, generate, generate_changes, generate_operations]
 src/server:
   tests: [cli/client_ca_test, cli/compatibility_test, cli/no_verdict_test, cli/overload_test, cli/serve_test]
