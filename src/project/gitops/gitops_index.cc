@@ -332,7 +332,7 @@ const GitOpsIndex::Object* GitOpsIndex::Find(std::string_view kind, std::string_
 // Returns the OWNER/NAME of each git remote. The URLs are read as written, because the user's own
 // git configuration may rewrite them.
 const std::vector<std::string>& GitOpsIndex::RemotesOf(const std::string& repository) {
-  const auto [known, is_new] = remotes_.try_emplace(repository);
+  const auto [known, is_new] = git_->remotes.try_emplace(repository);
   if (!is_new || repository.empty()) return known->second;
   const std::string lines =
       RunGit(repository, {"config", "--local", "--get-regexp", R"(^remote\..*url$)"}).value_or("");
@@ -358,7 +358,7 @@ bool GitOpsIndex::IsRemoteOf(const std::string& repository, std::string_view url
 
 const WorkingTree& GitOpsIndex::WorkingTreeOf(const input::Document& object) {
   const std::string& repository = PlaceOf(object.input).repository;
-  return working_trees_.try_emplace(repository, repository).first->second;
+  return git_->working_trees.try_emplace(repository, repository).first->second;
 }
 
 std::string GitOpsIndex::LocalDirectory(const input::Document& from, std::string_view url,

@@ -13,6 +13,7 @@
 #include <cstddef>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <span>
@@ -51,6 +52,9 @@ class GitOpsIndex {
 
   GitOpsIndex(Graph& graph, const SearchOptions& options)
       : files_(options), options_(options), graph_(graph) {}
+
+  // Makes this new index and `other` share Git's answers, so that Git is asked only once.
+  void ShareGitAnswersOf(const GitOpsIndex& other) { git_ = other.git_; }
 
   // Registers the paths of policies or resources from the command line. All other files count as
   // outside the inputs.
@@ -143,9 +147,13 @@ class GitOpsIndex {
   std::set<std::string> forks_;
   // Caches ObjectsIn, keyed by its arguments.
   std::map<std::string, std::vector<Object>> parsed_;
-  std::map<std::string, Place, std::less<>> places_;         // keyed by input
-  std::map<std::string, std::vector<std::string>> remotes_;  // keyed by repository
-  std::map<std::string, WorkingTree> working_trees_;         // keyed by repository
+  std::map<std::string, Place, std::less<>> places_;  // keyed by input
+  // Both maps are keyed by repository.
+  struct GitAnswers {
+    std::map<std::string, std::vector<std::string>> remotes;
+    std::map<std::string, WorkingTree> working_trees;
+  };
+  std::shared_ptr<GitAnswers> git_ = std::make_shared<GitAnswers>();
   struct Kind {
     std::vector<Object> objects;
     std::map<std::string, std::vector<const Object*>> by_name;

@@ -97,7 +97,9 @@ PolicyReleases::PolicyReleases(GitOpsIndex& index, RenderContext& context)
       context_(context),
       policies_{{}, ReleaseTargets(index.graph())},
       index_(index.graph(), index.options()),
-      variables_(index_, index.options().flux_variables) {}
+      variables_(index_, index.options().flux_variables) {
+  index_.ShareGitAnswersOf(index);
+}
 
 void PolicyReleases::Render(std::span<const std::string> paths,
                             std::span<const input::InputFile> written,
