@@ -179,10 +179,10 @@ def test_exceptions():
     run("scan good.yaml -n a", 1)
     run("scan good.yaml --cluster-policies -n a", 0, "from all namespaces")
     for exception in yaml.safe_load_all(run("scan good.yaml -n a --generate-exceptions", 1)):
-        ours, other = exception["spec"]["exceptions"][0], {"policyName": "other", "ruleNames": ["r"]}
+        ours, other = exception["spec"]["policyRefs"][0], {"name": "other", "kind": "ValidatingPolicy"}
         for name, references in ("other", [other]), ("both", [other, ours]):
             metadata = exception["metadata"] | {"name": f"{name}-{exception['metadata']['name']}"}
-            site.put(exception | {"metadata": metadata, "spec": exception["spec"] | {"exceptions": references}})
+            site.put(exception | {"metadata": metadata, "spec": exception["spec"] | {"policyRefs": references}})
     run("scan good.yaml -n a --strict --exception-namespace *", 0)
 
 
