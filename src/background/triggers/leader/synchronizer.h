@@ -100,6 +100,8 @@ class Synchronizer {
     std::uint64_t clock = 0;
     // The objects of which the watch has shown a change. The run may have made it.
     std::vector<ObjectRef> changed = {};
+    // The objects of others that have been deleted. The run may still have seen them.
+    std::vector<ObjectRef> deleted = {};
     bool is_trigger_deleted = false;
   };
   std::map<Owner, Running> running_;
