@@ -231,7 +231,8 @@ src/background:
   tests: [unit/pc_journal_test, cli/generated_values_test, cli/namesake_kinds_test, cli/namespace_scope_test]
   e2e: [controllers, reports]
 src/background/triggers:
-  tests: [ctest/*_simulation, ctest/promise_examples, ctest/race_examples, ctest/repeated_creation, ctest/restored_binding]
+  tests: [ctest/*_simulation, ctest/promise_examples, ctest/race_examples, ctest/repeated_creation, ctest/restored_binding,
+          ctest/unseen_hand_over]
   e2e: [callers, controller_chaos, creators, generate, generate_changes, generate_operations]
 src/server:
   tests: [cli/client_ca_test, cli/compatibility_test, cli/no_verdict_test, cli/overload_test, cli/serve_test]

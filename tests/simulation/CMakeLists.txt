@@ -35,6 +35,8 @@ add_test(NAME project_simulation COMMAND controller_simulator --projects $<IF:$<
 add_test(NAME operator_simulation COMMAND controller_simulator --operators $<IF:$<CONFIG:Release>,100,3>)
 # A tool restores a binding over a new one, and the trigger stops wanting it before the takeover.
 add_test(NAME restored_binding COMMAND controller_simulator --operators 1 7700139)
+# A restored Namespace is handed over to a trigger that is deleted at once.
+add_test(NAME unseen_hand_over COMMAND controller_simulator --operators 1 8600046)
 add_test(NAME simulated_api_server COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/contract.py $<TARGET_FILE:controller_simulator>)
 
 add_executable(promise_examples promise_examples.cc)

@@ -37,13 +37,6 @@ bool HasTriggerLabelOfRule(const Value& live) {
   return MayBeOriginal(WithMetadata(live, "managedFields", owners_of_uid.Build(arena), arena));
 }
 
-// Returns true if somebody has given the object the labels of another trigger since a rule last
-// wanted it, as a backup tool does that updates existing objects.
-bool WasRestoredOver(const Value& live, const ObjectNote& note) {
-  return note.is_confirmed && !note.trigger.HasUid(GenerateLabel(live, "trigger-uid")) &&
-         !HasTriggerLabelOfRule(live);
-}
-
 // Returns true if the trigger equals the deleted one for which a rule last wanted `live`, and was
 // created within the grace period. Equal triggers can belong to different people if a rule reads
 // the requester, or if their Namespace is new.
@@ -68,7 +61,9 @@ base::Result<Predecessor> Predecessors::HaveLeft(const ObjectRef& ref, const Val
   // Nothing outlasts its Namespace, so an object inside a new Namespace is no predecessor's. It was
   // restored, like an object whose metadata is older than the slowest admission allows.
   const bool is_inside = !ref.ns.empty() && ref.ns == HomeOf(trigger);
-  const bool is_known_original = note.is_original() && !WasRestoredOver(live, note);
+  // A backup tool may write the old labels again after this trigger has taken the object over.
+  const bool is_known_original =
+      note.is_original() && !note.trigger.HasUid(MetadataField(object, "uid"));
   if (is_inside || !IsPossession(ref, live) ||
       GenerateLabel(live, "trigger-uid") == MetadataField(object, "uid") ||
       (!is_known_original && !MayBeOriginal(live)))
