@@ -44,8 +44,11 @@ AppliedManifest ManifestOf(const Timeline& past, const Value& object) {
     Certainty stands = Certainty::kYes;
     if (IsByGeneration(*write)) {
       // A rule that applies on the server side does not remove what a manifest has added.
-      const bool may_remain =
-          write->request.IsServerSideApply() || FieldsOf(write->before) == FieldsOf(write->after);
+      // A repair that lands after its trigger's deletion may come too late to end the hold.
+      const Write* end = past.EndOf(past.TriggerOf(write->after));
+      const bool may_remain = write->request.IsServerSideApply() ||
+                              FieldsOf(write->before) == FieldsOf(write->after) ||
+                              (end != nullptr && end->version < write->version);
       out.stands = std::min(out.stands, may_remain ? Certainty::kPerhaps : Certainty::kNo);
       continue;
     }
