@@ -332,7 +332,8 @@ class Corners(Scenario):
 @pytest.fixture(scope="module", autouse=True)
 def registry_with_images():
     global hosts, keys, registry, server
-    os.environ.pop("SSL_CERT_FILE", None)  # a sanitized server would spend a request's time on reading that bundle
+    # A sanitized server would spend a request's time on reading the system's CAs.
+    os.environ.update(SSL_CERT_FILE=os.devnull, SSL_CERT_DIR=os.devnull)
     with contextlib.ExitStack() as stack:
         directory = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
         os.environ["DOCKER_CONFIG"] = str(directory)  # not the user's logins

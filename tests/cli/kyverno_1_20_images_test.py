@@ -151,7 +151,7 @@ class Images(Scenario):
 @pytest.fixture(scope="module", autouse=True)
 def registry_with_images():
     global keys, registry
-    os.environ.pop("SSL_CERT_FILE", None)  # each run would read that bundle
+    os.environ.update(SSL_CERT_FILE=os.devnull, SSL_CERT_DIR=os.devnull)  # each run would read the system's CAs
     with tempfile.TemporaryDirectory() as directory:
         os.environ["DOCKER_CONFIG"] = directory  # not the user's logins
         registry = Registry(pathlib.Path(directory))

@@ -587,7 +587,8 @@ class Calls(Scenario):
 @pytest.fixture(scope="module", autouse=True)
 def registry_with_images():
     global key, other, registry
-    os.environ.pop("SSL_CERT_FILE", None)  # a sanitized server would spend a request's time on reading that bundle
+    # A sanitized server would spend a request's time on reading the system's CAs.
+    os.environ.update(SSL_CERT_FILE=os.devnull, SSL_CERT_DIR=os.devnull)
     with running_registry() as registry:
         key, other = Key(registry.directory / "key"), Key(registry.directory / "other")
         yield
