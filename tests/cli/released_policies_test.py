@@ -185,6 +185,19 @@ class OneRelease(Released):
         self.write("policies/p.yaml", HOST_PID)
         self.cli("apply", 1, "fail: 1")
 
+    def test_a_chart_that_depends_on_the_policies_is_unchecked(self):
+        self.chart("policies", TEMPLATE, rule="true")
+        dependency = {"name": "chart", "version": "1.0.0", "repository": "file://../policies"}
+        self.write(
+            "all/Chart.yaml", {"apiVersion": "v2", "name": "all", "version": "1.0.0", "dependencies": [dependency]}
+        )
+        source = {"spec": {"chart": "./all", "sourceRef": SOURCE}}
+        self.write("clusters/release.yaml", release(chart=source, values={"chart": {"rule": FORBIDS_PID}}))
+        for words in "", "-r .":
+            self.cli(f"apply {words}", 3, "it may give the policies other values")
+        self.write("portcullis.yaml", CONFIG | {"policies": ["all"]})
+        self.cli("apply", 1, "fail: 1", absent="other values")
+
     def test_a_failure_of_the_machine_enters_no_baseline(self):
         self.chart("policies", TEMPLATE, rule="true")
         self.write("clusters/release.yaml", helm_release(values={"rule": FORBIDS_PID}))

@@ -110,6 +110,7 @@ void PolicyReleases::Render(std::span<const std::string> paths,
   const std::vector<input::InputFile> templates = ReleaseTemplatesOf(policies_.given, plain_index_);
   if (releases.empty() && templates.empty()) return;
   FindOrigins(written, sorted, plain);
+  AddDependentCharts();
   ReleaseSelection selection =
       SelectReleases(policies_, releases, templates, installer_files_, plain_index_);
   if (selection.files.empty()) return;
@@ -373,6 +374,32 @@ void PolicyReleases::AddFailures(ReleaseRenderer::Output& output,
                             .unbuilt = error.span.file}});
     } else {
       problems.push_back({input::Severity::kError, std::move(error)});
+    }
+  }
+}
+
+// A chart that has the policies' chart as a dependency can give it other values.
+void PolicyReleases::AddDependentCharts() {
+  constexpr std::string_view kFile = "file://";
+  const PathSet& charts = policies_.targets.charts();
+  if (charts.empty()) return;
+  for (const std::string& repository : policies_.given.Repositories()) {
+    for (const input::InputFile& file : plain_index_.files().Outside(repository)) {
+      const std::string directory = base::FolderOf(file.path);
+      const auto is_policies = [&](const doc::Value& dependency) {
+        const std::string_view url = dependency.StringAt("repository");
+        return url.starts_with(kFile) &&
+               charts.contains(AbsolutePath(JoinPath(directory, url.substr(kFile.size()))));
+      };
+      const HelmChart* chart =
+          FileNameOf(file.path) == "Chart.yaml" ? index_.graph().ChartIn(directory) : nullptr;
+      if (chart == nullptr || std::ranges::none_of(chart->dependencies, is_policies)) continue;
+      failures_.push_back({ShownPath(directory),
+                           {Gap::kChartValues,
+                            "policy-dependency",
+                            "it may give the policies other values, because it depends on their "
+                            "chart; name it as the policies instead",
+                            {FileText(file.path)}}});
     }
   }
 }

@@ -83,6 +83,7 @@ class PolicyReleases {
   void AddIgnored(PolicyDeployment& deployment);
   void AddFailures(ReleaseRenderer::Output& output, const ReleaseRenderer::Output& plain,
                    input::Diagnostics& problems);
+  void AddDependentCharts();
   void AddIdleTemplates(const std::set<std::string>& templates,
                         const ReleaseRenderer::Output& output);
   void DropReplacedComplaints(ReleaseRenderer::Output& plain) const;
