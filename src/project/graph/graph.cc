@@ -97,6 +97,13 @@ const Kustomization* Graph::KustomizationIn(const std::string& directory) {
   return node.kustomization ? &*node.kustomization : nullptr;
 }
 
+std::optional<std::string_view> LocalPathOf(const doc::Value& dependency) {
+  constexpr std::string_view kFile = "file://";
+  const std::string_view url = dependency.StringAt("repository");
+  if (!url.starts_with(kFile)) return std::nullopt;
+  return url.substr(kFile.size());
+}
+
 const HelmChart* Graph::ChartIn(const std::string& directory) {
   const std::scoped_lock lock(mutex_);
   const auto [known, is_new] = charts_.try_emplace(directory);

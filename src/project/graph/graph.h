@@ -37,6 +37,9 @@ struct HelmChart {
   std::vector<doc::Value> locked;
 };
 
+// Returns the path in a chart dependency's `file://` URL, or nullopt for any other dependency.
+std::optional<std::string_view> LocalPathOf(const doc::Value& dependency);
+
 class Graph {
  public:
   // Returns null if the directory has no kustomization file.

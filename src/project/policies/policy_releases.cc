@@ -378,18 +378,17 @@ void PolicyReleases::AddFailures(ReleaseRenderer::Output& output,
   }
 }
 
-// A chart that has the policies' chart as a dependency can give it other values.
+// Reports each chart that depends on a chart of policies as unchecked, because it can override the
+// values of those policies.
 void PolicyReleases::AddDependentCharts() {
-  constexpr std::string_view kFile = "file://";
   const PathSet& charts = policies_.targets.charts();
   if (charts.empty()) return;
   for (const std::string& repository : policies_.given.Repositories()) {
     for (const input::InputFile& file : plain_index_.files().Outside(repository)) {
       const std::string directory = base::FolderOf(file.path);
       const auto is_policies = [&](const doc::Value& dependency) {
-        const std::string_view url = dependency.StringAt("repository");
-        return url.starts_with(kFile) &&
-               charts.contains(AbsolutePath(JoinPath(directory, url.substr(kFile.size()))));
+        const auto path = LocalPathOf(dependency);
+        return path && charts.contains(AbsolutePath(JoinPath(directory, *path)));
       };
       const HelmChart* chart =
           FileNameOf(file.path) == "Chart.yaml" ? index_.graph().ChartIn(directory) : nullptr;

@@ -76,10 +76,9 @@ class DependencyComparison {
   // archive contains them.
   bool HasLocalChange(const doc::Value& dependency, const std::string& directory,
                       std::set<std::string>& seen) {
-    constexpr std::string_view kFile = "file://";
-    const std::string_view url = dependency.StringAt("repository");
-    if (!url.starts_with(kFile)) return false;
-    const std::string source = JoinPath(directory, url.substr(kFile.size()));
+    const auto path = LocalPathOf(dependency);
+    if (!path) return false;
+    const std::string source = JoinPath(directory, *path);
     if (changed_.Contains(source)) return true;
     const HelmChart* chart = graph_.ChartIn(source);
     return chart != nullptr && seen.insert(AbsolutePath(source)).second &&

@@ -248,11 +248,10 @@ base::Result<std::string> ChartStore::Fetch(const ChartReference& chart) {
 }
 
 base::Result<std::string> ChartStore::Locate(const Value& dependency, const std::string& chart) {
-  constexpr std::string_view kFile = "file://";
   const std::string name(dependency.StringAt("name"));
   const std::string repository(dependency.StringAt("repository"));
-  if (repository.starts_with(kFile)) {
-    std::string directory = AbsolutePath(fs::path(chart) / repository.substr(kFile.size()));
+  if (const auto path = LocalPathOf(dependency)) {
+    std::string directory = AbsolutePath(fs::path(chart) / *path);
     if (graph_.ChartIn(directory) != nullptr && directory.starts_with(RepositoryOf(chart) + "/"))
       return directory;
     return base::Error(base::ErrorCode::kInvalid, "its dependency " + name + " at " + repository +
