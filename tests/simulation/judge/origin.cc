@@ -44,7 +44,8 @@ AppliedManifest ManifestOf(const Timeline& past, const Value& object) {
     Certainty stands = Certainty::kYes;
     if (IsByGeneration(*write)) {
       // A rule that applies on the server side does not remove what a manifest has added.
-      // A repair that lands after its trigger's deletion may come too late to end the hold.
+      // If a rule undoes the manifest only after the trigger's deletion, the leader may already
+      // have decided to keep the object.
       const Write* end = past.EndOf(past.TriggerOf(write->after));
       const bool may_remain = write->request.IsServerSideApply() ||
                               FieldsOf(write->before) == FieldsOf(write->after) ||

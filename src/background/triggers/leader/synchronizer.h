@@ -100,7 +100,8 @@ class Synchronizer {
     std::uint64_t clock = 0;
     // The objects of which the watch has shown a change. The run may have made it.
     std::vector<ObjectRef> changed = {};
-    // The objects of others that have been deleted. The run may still have seen them.
+    // The objects of other rules or triggers that were deleted during the run. The run may have
+    // read one just before its deletion, and so has not created it.
     std::vector<ObjectRef> deleted = {};
     bool is_trigger_deleted = false;
   };

@@ -61,7 +61,9 @@ base::Result<Predecessor> Predecessors::HaveLeft(const ObjectRef& ref, const Val
   // Nothing outlasts its Namespace, so an object inside a new Namespace is no predecessor's. It was
   // restored, like an object whose metadata is older than the slowest admission allows.
   const bool is_inside = !ref.ns.empty() && ref.ns == HomeOf(trigger);
-  // A backup tool may write the old labels again after this trigger has taken the object over.
+  // If the note says that this trigger has taken the object over, then a backup tool has written
+  // the earlier trigger's labels back. In that case only the object's metadata tells whether it is
+  // restored.
   const bool is_known_original =
       note.is_original() && !note.trigger.HasUid(MetadataField(object, "uid"));
   if (is_inside || !IsPossession(ref, live) ||
