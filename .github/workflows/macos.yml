@@ -16,7 +16,7 @@ jobs:
       command: ./dev setup && apt-get install -y libsimde-dev && tools/check_macos
       cache: macos
   build:
-    runs-on: macos-15
+    runs-on: macos-26
     timeout-minutes: 120
     defaults:
       run:
@@ -32,7 +32,7 @@ jobs:
             gtest simdjson python=3.15 pyyaml jsonschema pytest
       - name: Build
         env:
-          MACOSX_DEPLOYMENT_TARGET: "13.3"
+          MACOSX_DEPLOYMENT_TARGET: "26.0"
         run: |
           cmake -B build/macos -G Ninja -DPORTCULLIS_TESTS=ON
           cmake --build build/macos

@@ -8,10 +8,6 @@
 
 #include <cerrno>
 #include <cstdlib>
-#include <string_view>
-#include <system_error>
-
-#include "base/double_from_chars.h"
 
 namespace portcullis::base {
 namespace {
@@ -44,38 +40,6 @@ TEST(Platform, DescribesTheProcess) {
   EXPECT_GT(ResidentBytes(), std::size_t{100'000});
   EXPECT_TRUE(ExecutablePath().ends_with("/pc_base_test"));
   EXPECT_NE(RandomSeed(), RandomSeed());
-}
-
-TEST(Platform, PortableDoublesFollowTheStandard) {
-  struct Case {
-    std::string_view text;
-    std::ptrdiff_t length;
-    double value;
-    std::errc error = {};
-    std::chars_format format = std::chars_format::general;
-  };
-  constexpr double kUntouched = 7;
-  for (const Case& expected : {
-           Case{"-1.5e3x", 6, -1500},
-           Case{"1e", 1, 1},
-           Case{"5e-324", 6, 5e-324},
-           Case{"0x10", 1, 0},
-           Case{"-0X1p4", 2, 0},
-           Case{"1.8p1", 5, 3, {}, std::chars_format::hex},
-           Case{"+1", 0, kUntouched, std::errc::invalid_argument},
-           Case{"", 0, kUntouched, std::errc::invalid_argument},
-           Case{"1e999", 5, kUntouched, std::errc::result_out_of_range},
-           Case{"1e-999", 6, kUntouched, std::errc::result_out_of_range},
-       }) {
-    const char* const first = expected.text.data();
-    for (const auto read : {PortableDoubleFromChars, DoubleFromChars}) {
-      double value = kUntouched;
-      const auto result = read(first, first + expected.text.size(), value, expected.format);
-      EXPECT_EQ(result.ptr - first, expected.length) << expected.text;
-      EXPECT_EQ(result.ec, expected.error) << expected.text;
-      EXPECT_EQ(value, expected.value) << expected.text;
-    }
-  }
 }
 
 }  // namespace

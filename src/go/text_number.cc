@@ -13,7 +13,6 @@
 #include "base/strings.h"
 #include "go/text.h"
 
-#include "base/double_from_chars.h"
 #include "base/text.h"
 
 namespace portcullis::go {
@@ -145,8 +144,8 @@ bool UnderscoresFit(std::string_view text, bool hex) {
 
 NumberStatus ConvertFloat(std::string_view text, bool hex, double& out) {
   const char* end = text.data() + text.size();
-  const auto result = base::DoubleFromChars(
-      text.data(), end, out, hex ? std::chars_format::hex : std::chars_format::general);
+  const auto result = std::from_chars(text.data(), end, out,
+                                      hex ? std::chars_format::hex : std::chars_format::general);
   if (result.ec == std::errc::result_out_of_range) {
     // from_chars does not tell overflow from underflow; strtod does.
     out = std::strtod(((hex ? "0x" : "") + std::string(text)).c_str(), nullptr);

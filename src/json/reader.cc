@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "base/double_from_chars.h"
 #include "base/hash.h"
 #include "base/simd.h"
 #include "base/strings.h"
@@ -478,7 +477,7 @@ bool Reader::ParseNumber(Value* out) {
 
 bool Reader::Double(const char* from, Value* out) {
   double d = 0;
-  const std::from_chars_result r = base::DoubleFromChars(from, p_, d);
+  const std::from_chars_result r = std::from_chars(from, p_, d);
   if (r.ec == std::errc::result_out_of_range) {
     // Too small becomes zero, too large is an error, as in Go.
     const std::string number(from, p_);

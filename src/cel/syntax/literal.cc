@@ -1,7 +1,6 @@
 #include <charconv>
 #include <system_error>
 
-#include "base/double_from_chars.h"
 #include "base/text.h"
 #include "cel/syntax/lexer.h"
 
@@ -152,7 +151,7 @@ bool ParseUintLiteral(std::string_view text, std::uint64_t& out) {
 bool ParseDoubleLiteral(std::string_view text, bool negative, double& out) {
   const char* end = text.data() + text.size();
   double value = 0;
-  const auto [at, error] = base::DoubleFromChars(text.data(), end, value);
+  const auto [at, error] = std::from_chars(text.data(), end, value);
   if (error == std::errc::result_out_of_range) {
     if (IsHuge(text)) return false;
     value = 0;
