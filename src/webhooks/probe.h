@@ -11,7 +11,8 @@
 
 namespace portcullis::webhooks {
 
-// Earlier releases deny a Lease at this path too, so they answer the probe during a rollout.
+// During a rollout, the leader that probes and the replica that answers can run different versions,
+// so this path must not change.
 inline constexpr std::string_view kProbePath = "/policyvalidate/probe";
 // The label of the probe's Lease. Its value is the name of the webhook configuration.
 inline constexpr std::string_view kProbeLabel = "portcullis/probe";

@@ -25,7 +25,6 @@ struct Route {
   std::string_view revision = "0";
   std::string_view kind = "any";  // the kind of the policies, in lower case
   // For a mutating webhook with several policy kinds, the next path segment: `kinds.KIND.KIND`.
-  // Earlier releases read that segment as the name of a policy.
   std::string_view kinds = {};
   bool once = false;  // true if another call does the policies' second run
   // If a separate webhook does the second run of mutations (second_call.h), KIND starts with

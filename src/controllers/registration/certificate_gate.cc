@@ -11,8 +11,8 @@ namespace {
 // API servers are assumed to see a changed CA bundle at most this many milliseconds later than this
 // replica does.
 constexpr std::uint64_t kBundlePropagationMilliseconds = 1'000;
-// A replica waits at most this many milliseconds for its authority to be registered. A leader of an
-// older release never registers it, and must not block the rollout forever.
+// A replica waits at most this many milliseconds for its authority to be registered. The leader may
+// be absent or unable to write the configuration, and that must not block the rollout forever.
 constexpr std::uint64_t kLongestWaitForTrustMilliseconds = 30'000;
 
 // Returns a minimal subset of `authorities` that vouches for `identity`, because the Lease has no

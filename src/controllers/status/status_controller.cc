@@ -163,8 +163,8 @@ bool StatusController::OwnsStatus(const WorkQueue::Done& done, const std::functi
   }
   manager_.client().Send(KyvernoWebhooksRequest(), [this, again,
                                                     done](const kube::ApiAnswer& answer) {
-    // A refusal counts as "Kyverno has no webhooks", because the RBAC rules of an older release
-    // forbid this lookup.
+    // A refusal counts as "Kyverno has no webhooks", so that a role without this lookup does not
+    // stop every status update.
     if (!answer.ok() && !answer.is_absent() && !answer.is_refused())
       return done({true, answer.retry_after});
     if (answer.ok() && !has_kyverno_)
