@@ -58,7 +58,7 @@ AREAS = [
             Directory(
                 5,
                 "model",
-                "Decodes classic policies and all exceptions into plain structs, and alone decides [what an empty field means](../docs/classic.md#empty-fields).",
+                "Decodes every policy and exception, lists their CEL expressions, and alone decides each default and [what an empty field means](../docs/classic.md#empty-fields).",
             ),
             Directory(
                 5,

@@ -37,7 +37,7 @@ src/input:
 src/model:
   tests: [unit/pc_autogen_test, unit/pc_journal_test, unit/pc_policy_test, recorded/autogen, recorded/kyverno-admission, recorded/kyverno-golden,
           cli/action_overrides_test, cli/classic_test, cli/config_map_templates_test, cli/container_exceptions_test, cli/empty_fields_test,
-          cli/exception*, cli/misleading_policies_test, cli/pod_metadata_test]
+          cli/exception*, cli/misleading_policies_test, cli/pod_metadata_test, cli/policy_spellings_test]
   slow: [cli/convert_test, cli/every_command_test, cli/respelling_test]
 src/functions:
   tests: [unit/pc_cel_test, unit/pc_jmespath_test, unit/pc_signature_test, ctest/x509_replay, recorded/cel-kyverno, recorded/jmespath-kyverno,
@@ -191,7 +191,7 @@ src/webhooks/write_checks.*:
 src/mistakes:
   tests: [cli/author_mistakes_test, cli/broken_expressions_test, cli/config_map_templates_test, cli/debug_containers_test, cli/followed_hints_test,
           cli/kyverno_1_20_test, cli/manual_test, cli/messages_test, cli/misleading_policies_test, cli/policy_repository_test, cli/remedies_test,
-          cli/subresource_selectors_test, cli/write_mistakes_test]
+          cli/policy_spellings_test, cli/subresource_selectors_test, cli/write_mistakes_test]
   slow: [cli/respelling_test]
 
 # Network
@@ -398,7 +398,7 @@ cmake:
   tests: [cli/build_test, cli/dev_test]
   slow: [extra/install_test]
 tools:
-  tests: [cli/build_test, cli/layers_test, cli/library_tests_test, extra/lint_test, other/layers]
+  tests: [cli/build_test, cli/field_names_test, cli/layers_test, cli/library_tests_test, extra/lint_test, other/layers]
 tests/conformance:
   tests: [unit/pc_recorded_test, recorded/apiserver, recorded/kyverno-admission]
 tests/harness:

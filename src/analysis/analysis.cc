@@ -10,6 +10,7 @@
 #include "analysis/flow.h"
 #include "analysis/function_flags.h"
 #include "base/text.h"
+#include "model/cel_spec.h"
 #include "model/policy.h"
 #include "model/template_entries.h"
 
@@ -45,9 +46,7 @@ Type TypeOfDocument(const Value& document) {
     case policy::Verb::kVerifyImages:
       return Type::kVerifyImages;
     case policy::Verb::kMutate:
-      return doc::Member(FieldOf(document, "spec"), "targetMatchConstraints") == nullptr
-                 ? Type::kMutate
-                 : Type::kMutateExisting;
+      return !model::CelSpec::Of(document).targets() ? Type::kMutate : Type::kMutateExisting;
     case policy::Verb::kGenerate:
       return Type::kGenerate;
     case policy::Verb::kDelete:

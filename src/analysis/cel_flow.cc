@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "analysis/flow.h"
+#include "cel/syntax/access.h"
 #include "cel/syntax/parser.h"
 #include "doc/path.h"
 #include "go/text.h"
@@ -37,7 +38,9 @@ class CelReader {
     Flow out = VisitNode(expr);
     // One member of a map may have nothing to do with the time in another.
     const bool is_member =
-        expr.kind == cel::ExprKind::kSelect ? VariableAt(id) == nullptr : expr.name == "_[_]";
+        expr.kind == cel::ExprKind::kSelect
+            ? VariableAt(id) == nullptr
+            : cel::AccessOf(ast_, expr).value_or(cel::Access()).is_required_index();
     if (is_member) tracker_.time_uses = time_uses;
     out.has_time = tracker_.time_uses != time_uses;
     out.pattern = PatternOf(id);
@@ -63,20 +66,11 @@ class CelReader {
 
   // Returns the steps of a plain field such as `object.metadata.labels['team']`, or none.
   std::vector<std::string> FieldPathAt(cel::ExprId id) const {
-    const cel::Expr& expr = ast_.node(id);
     if (!GlobalName(id).empty()) return {std::string(GlobalName(id))};
-    cel::ExprId parent = expr.target;
-    std::string_view step = expr.name;
-    if (expr.kind == cel::ExprKind::kCall && expr.name == "_[_]") {
-      const cel::Expr& key = ast_.node(ast_.children(expr).back().expr);
-      if (key.kind != cel::ExprKind::kConst || !key.value.is_string()) return {};
-      parent = ast_.children(expr).front().expr;
-      step = key.value.as_string();
-    } else if (expr.kind != cel::ExprKind::kSelect || expr.test_only) {
-      return {};
-    }
-    std::vector<std::string> out = FieldPathAt(parent);
-    if (!out.empty()) out.emplace_back(step);
+    const auto access = cel::AccessOf(ast_, ast_.node(id));
+    if (!access || !access->key || access->is_optional || access->is_test) return {};
+    std::vector<std::string> out = FieldPathAt(access->owner);
+    if (!out.empty()) out.emplace_back(*access->key);
     return out;
   }
 
@@ -370,8 +364,7 @@ class CelReader {
       return *std::move(result);
     }
     if (args.size() == 1 && (name == "dyn" || name == "string" || name == "value")) return args[0];
-    if (args.size() == 2 && (name == "_?._" || name == "_[_]" || name == "_[?_]"))
-      return Index(expr, args[0], args[1]);
+    if (cel::AccessOf(ast_, expr)) return Index(expr, args[0], args[1]);
     if (args.size() == 3 && name == "_?_:_") {
       AddOpaqueObjects(args[1], args[2]);
       args[1].Join(args[2]);

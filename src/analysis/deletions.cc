@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "analysis/analysis.h"
+#include "model/cel_spec.h"
+#include "model/policy.h"
 #include "policy/kyverno/classic/match.h"
 
 namespace portcullis::analysis {
@@ -30,7 +32,7 @@ Deletes DeletesOfClassicRule(const Value& rule, const Value& spec, Operation ope
   };
   return is_complete && std::ranges::none_of(match.filters(), &Filter::names_users) &&
                  std::ranges::none_of(exclude.filters(), excludes_request) &&
-                 doc::Items(FieldOf(spec, "webhookConfiguration"), "matchConditions").empty()
+                 model::DecodeSettings(spec).request_conditions.items().empty()
              ? Deletes::kAlways
              : Deletes::kSometimes;
 }
@@ -41,11 +43,10 @@ Deletes DeletesOn(Operation operation, const Value& document, const Value& rule)
   const Value spec = FieldOf(document, "spec");
   if (!doc::Items(spec, "rules").empty()) return DeletesOfClassicRule(rule, spec, operation);
   // Kyverno does not notice when an update makes a trigger stop matching a label selector.
-  const auto has = [&](std::string_view name) {
-    const Value selector = FieldOf(FieldOf(spec, "matchConstraints"), name);
-    return selector.is_map() && selector.size() != 0;
-  };
-  return operation == Operation::kUpdate && (has("objectSelector") || has("namespaceSelector"))
+  const model::Constraints constraints = model::CelSpec(spec).constraints();
+  const auto has = [](const Value& selector) { return selector.is_map() && selector.size() != 0; };
+  return operation == Operation::kUpdate &&
+                 (has(constraints.object_selector()) || has(constraints.namespace_selector()))
              ? Deletes::kSometimes
              : Deletes::kAlways;
 }

@@ -9,6 +9,7 @@
 
 #include "analysis/requests.h"
 #include "doc/accessors.h"
+#include "model/cel_spec.h"
 #include "schema/schema.h"
 
 namespace portcullis::analysis {
@@ -67,11 +68,10 @@ RulesByFailurePolicy SplitByFailurePolicy(const doc::Value& policy,
 
 RulesByFailurePolicy SplitByFailurePolicy(const Rule& rule, bool defaults_to_ignore) {
   if (rule.family != policy::Family::kKyvernoCel || rule.type != Type::kGenerate ||
-      !doc::BoolAt(doc::MapAt(rule.spec, {"evaluation", "admission"}), "enabled", true))
+      !model::CelSpec(rule.spec).on_admission())
     return {};
   std::vector<match::Rule> rules;
-  for (const doc::Value& one :
-       doc::Items(doc::MapAt(rule.spec, "matchConstraints"), "resourceRules"))
+  for (const doc::Value& one : model::CelSpec(rule.spec).constraints().rules())
     rules.push_back(match::Rule::FromValue(one));
   return SplitByFailurePolicy(rule.document, rules, !defaults_to_ignore && ReadsRequester(rule));
 }

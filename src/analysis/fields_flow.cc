@@ -7,6 +7,8 @@
 #include "analysis/flow.h"
 #include "go/text.h"
 #include "json/json.h"
+#include "model/cel_spec.h"
+#include "model/expressions.h"
 #include "model/field_names.h"
 #include "model/policy.h"
 #include "model/template_entries.h"
@@ -24,19 +26,18 @@ using policy::Family;
 
 constexpr std::size_t kMaxDepth = 100;
 
-bool IsCelField(std::string_view key) { return key == "expression" || key.ends_with("Expression"); }
-
 class RuleReader {
  public:
   explicit RuleReader(Rule& rule) : rule_(rule), tracker_(rule) {}
 
   void Read() {
     if (rule_.family != Family::kKyvernoClassic) return CelFields(rule_.spec);
-    const Value hooks = FieldOf(FieldOf(rule_.document, "spec"), "webhookConfiguration");
+    const Value hooks = model::DecodeSettings(FieldOf(rule_.document, "spec")).webhook;
     {
-      const Inside inside(*this, "webhookConfiguration", hooks);
+      const Inside inside(*this, model::field::kWebhookConfiguration, hooks);
       CelFields(hooks);
     }
+    place_of_rule_ = "rules/";
     ClassicFields(rule_.spec);
     if (model::UsesTemplates(rule_.document, rule_.spec)) ReadAnything();
   }
@@ -118,7 +119,7 @@ class RuleReader {
 
   void CelFields(const Value& fields) {
     ForMaps(fields, [&](const Value& map) {
-      for (const Value& variable : doc::Items(map, "variables")) {
+      for (const Value& variable : model::CelSpec(map).variables()) {
         const Inside inside(*this, "variables", FieldOf(variable, "expression"));
         tracker_.scope["variables." + std::string(variable.StringAt("name"))] =
             tracker_.Cel(variable.StringAt("expression"));
@@ -128,14 +129,15 @@ class RuleReader {
         if (key == "variables") continue;
         const Inside inside(*this, key, value);
         AddOutside(key, value);
-        if (key == "targetMatchConstraints") {
-          for (const Value& rule : doc::Items(value, "resourceRules"))
+        if (key == model::field::kTargetMatchConstraints) {
+          for (const Value& rule : model::Constraints(value).rules())
             AddProducts(Data(FieldOf(rule, "resources")).constants);
         }
-        if (IsCelField(key) && value.is_string()) {
+        if (const auto role = value.is_string()
+                                  ? model::RoleOfPlace(place_of_rule_ + tracker_.place)
+                                  : std::nullopt) {
           const Flow result = tracker_.Cel(value.as_string());
-          if (tracker_.place == "targetMatchConstraints/expression")
-            tracker_.AddWritten(result, {});
+          if (role == model::Role::kTargets) tracker_.AddWritten(result, {});
         } else if (key == "template" && value.is_map()) {
           Documents(value);
         } else if (!Matching(key, value)) {
@@ -530,6 +532,7 @@ class RuleReader {
   }
 
   Rule& rule_;
+  std::string place_of_rule_;  // what leads from the `spec` to `tracker_.place`
   Tracker tracker_;
   std::size_t depth_ = 0;
   int loops_ = 0;

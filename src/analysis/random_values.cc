@@ -6,12 +6,14 @@
 
 #include "doc/accessors.h"
 #include "doc/edit.h"
+#include "model/cel_spec.h"
+#include "model/field_names.h"
 
 namespace portcullis::analysis {
 
 doc::Value PartsBehindValues(const doc::Value& rule, bool is_classic, base::Arena& arena) {
   if (is_classic) return WithoutSyncSettings(rule, is_classic, arena);
-  const std::array parts = {doc::Value::List(doc::Items(rule, "variables")),
+  const std::array parts = {doc::Value::List(model::CelSpec(rule).variables()),
                             doc::Value::List(doc::Items(rule, "generate"))};
   return doc::MakeList(arena, parts);
 }
@@ -20,7 +22,7 @@ doc::Value WithoutSyncSettings(const doc::Value& rule, bool is_classic, base::Ar
   const std::string_view section = is_classic ? "generate" : "evaluation";
   doc::MapBuilder settings(doc::MapAt(rule, section));
   for (const std::string_view name :
-       {"synchronize", "generateExisting", "orphanDownstreamOnPolicyDelete"})
+       {model::field::kSynchronize, model::field::kGenerateExisting, model::field::kOrphan})
     settings.Remove(name);
   return doc::WithEntry(arena, rule, section, settings.Build(arena));
 }

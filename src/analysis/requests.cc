@@ -8,6 +8,9 @@
 #include "analysis/random_values.h"
 #include "doc/accessors.h"
 #include "match/request.h"
+#include "model/cel_spec.h"
+#include "model/field_names.h"
+#include "model/policy.h"
 #include "policy/common/reads.h"
 #include "policy/kyverno/classic/facts.h"
 #include "policy/kyverno/classic/match.h"
@@ -19,7 +22,7 @@ namespace {
 bool RunsFor(const Rule& rule, match::Operation operation) {
   namespace classic = policy::kyverno::classic;
   // A condition that compares the operation only with CREATE is another way to write `operations`.
-  if (IsReadIn(rule, "request/operation", {"preconditions", "matchConditions"})) {
+  if (IsReadIn(rule, "request/operation", {"preconditions", model::field::kMatchConditions})) {
     const Texts& compared = rule.reads.at("request/operation").constants;
     if (compared.contains("CREATE") && !compared.contains(match::OperationName(operation)))
       return false;
@@ -28,11 +31,10 @@ bool RunsFor(const Rule& rule, match::Operation operation) {
     const auto has_it = [operation](const doc::Value& one) {
       return (match::Rule::FromValue(one).operations & BitOf(operation)) != 0;
     };
-    return doc::BoolAt(doc::MapAt(rule.spec, {"evaluation", "admission"}), "enabled", true) &&
-           std::ranges::any_of(
-               doc::Items(doc::MapAt(rule.spec, "matchConstraints"), "resourceRules"), has_it);
+    const model::CelSpec spec(rule.spec);
+    return spec.on_admission() && std::ranges::any_of(spec.constraints().rules(), has_it);
   }
-  if (!doc::BoolAt(doc::MapAt(rule.document, "spec"), "admission", true)) return false;
+  if (!model::DecodeSettings(doc::MapAt(rule.document, "spec")).on_admission) return false;
   if (operation == match::Operation::kUpdate)
     return DeletesOn(operation, rule.document, rule.spec) != Deletes::kNever;
   // For DELETE and CONNECT, a classic rule runs only if it lists the operation explicitly.

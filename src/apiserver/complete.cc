@@ -329,7 +329,7 @@ ServerFacts OfflineFacts(const match::AdmissionRequest& request, std::string_vie
 
 PluginResult CompleteForMutation(const match::AdmissionRequest& request,
                                  const schema::TypeTable& types, const PluginObjects& cluster,
-                                 base::Arena& arena, std::vector<std::string>* warnings,
+                                 base::Arena& arena, std::vector<Warning>* warnings,
                                  std::string_view now) {
   match::AdmissionRequest completed = request;
   if (request.object.is_map()) {

@@ -19,6 +19,7 @@
 
 #include "apiserver/defaulting/defaulting.h"
 #include "apiserver/plugins.h"
+#include "apiserver/warning.h"
 #include "base/arena.h"
 #include "doc/value.h"
 #include "match/request.h"
@@ -31,7 +32,7 @@ namespace portcullis::apiserver {
 // null. `now` (RFC 3339) is for defaults that are time stamps; empty: they are left out.
 PluginResult CompleteForMutation(const match::AdmissionRequest& request,
                                  const schema::TypeTable& types, const PluginObjects& cluster,
-                                 base::Arena& arena, std::vector<std::string>* warnings = nullptr,
+                                 base::Arena& arena, std::vector<Warning>* warnings = nullptr,
                                  std::string_view now = {});
 
 // On CREATE the generated name, uid, creation time, generation, status, addresses and ports. On

@@ -19,12 +19,14 @@ std::string Examine(const doc::Value& object, bool warns, base::Arena& arena) {
   const schema::TypeTable& types = schema::TypeTable::Builtin();
   const DecodeCheck check = CheckDecode(*types.FindKindOf(object)->schema, object);
   std::vector<std::string> texts = check.unknown_fields;
+  std::vector<Warning> warnings;
   DefaultOptions options;
-  options.warnings = warns ? &texts : nullptr;
+  options.warnings = warns ? &warnings : nullptr;
   const doc::Value once = Default(object, types, arena, options);
   texts.push_back(json::ToString(once));
   options.stored = true;
   texts.push_back(json::ToString(Default(once, types, arena, options)));
+  for (const Warning& warning : warnings) texts.push_back(warning.text);
   return check.error + testing::PrintToString(texts);
 }
 

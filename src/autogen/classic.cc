@@ -7,7 +7,7 @@
 #include "autogen/controllers.h"
 #include "base/strings.h"
 #include "base/text.h"
-#include "cel/syntax/key_selection.h"
+#include "cel/syntax/access.h"
 #include "cel/syntax/parser.h"
 #include "doc/edit.h"
 #include "model/field_names.h"
@@ -220,9 +220,9 @@ bool HasMissedSelection(std::string_view text) {
   cel::Ast ast;
   if (!cel::ParseAny(text, ast)) return false;
   for (cel::ExprId id = 1; id < ast.size(); ++id) {
-    const auto selection = cel::KeySelectionOf(ast, ast.node(id));
+    const auto selection = cel::AccessOf(ast, ast.node(id));
     if (!selection || ast.node(id).kind == cel::ExprKind::kSelect) continue;
-    const cel::Expr& operand = ast.node(selection->operand);
+    const cel::Expr& operand = ast.node(selection->owner);
     if (operand.kind == cel::ExprKind::kIdent &&
         (operand.name == "object" || operand.name == "oldObject") &&
         (selection->key == "spec" || selection->key == "metadata"))

@@ -8,6 +8,7 @@
 #include "base/strings.h"
 #include "doc/accessors.h"
 #include "doc/path.h"
+#include "model/cel_spec.h"
 
 namespace portcullis::autogen {
 
@@ -103,17 +104,16 @@ void Arrange(std::vector<Target>& targets) {
 }  // namespace
 
 std::string WhyNotEligible(const doc::Value& spec) {
-  const doc::Value* constraints = spec.Find("matchConstraints");
-  if (constraints == nullptr || !constraints->is_map()) return "it has no matchConstraints";
-  if (!SelectsAll(constraints->Find("objectSelector"))) {
+  const model::Constraints constraints = model::CelSpec(spec).constraints();
+  if (!constraints.written().is_map()) return "it has no matchConstraints";
+  if (!SelectsAll(constraints.written().Find("objectSelector"))) {
     return "its objectSelector selects labels of Pods";
   }
-  if (!IsEmpty(constraints->Find("excludeResourceRules"))) return "it has excludeResourceRules";
-  const doc::Value* rules = constraints->Find("resourceRules");
-  if (rules == nullptr || !rules->is_list() || rules->size() != 1) {
+  if (!constraints.excluded_rules().empty()) return "it has excludeResourceRules";
+  if (constraints.rules().size() != 1) {
     return "it does not have exactly one resource rule";
   }
-  const doc::Value& rule = rules->as_list()[0];
+  const doc::Value& rule = constraints.rules()[0];
   if (!IsEmpty(rule.Find("resourceNames"))) return "its resource rule has resourceNames";
   if (!IsOnly(rule.Find("apiGroups"), "") || !IsOnly(rule.Find("apiVersions"), "v1") ||
       !(IsOnly(rule.Find("resources"), "pods") || ListsPodsAndDebugging(rule))) {
@@ -123,21 +123,19 @@ std::string WhyNotEligible(const doc::Value& spec) {
 }
 
 bool AlsoMatchesDebugging(const doc::Value& spec) {
-  return std::ranges::any_of(doc::Items(doc::MapAt(spec, "matchConstraints"), "resourceRules"),
-                             ListsPodsAndDebugging);
+  return std::ranges::any_of(model::CelSpec(spec).constraints().rules(), ListsPodsAndDebugging);
 }
 
 Controllers ChooseControllers(const doc::Value& spec) {
   Controllers chosen;
-  const doc::Value enabled = doc::FieldAt(spec, {"autogen", "podControllers", "enabled"});
-  if (enabled.is_bool() && !enabled.as_bool()) return chosen;
-  const doc::Value* names = doc::LookupKeys(spec, {"autogen", "podControllers", "controllers"});
-  if (names == nullptr || !names->is_list()) {
+  if (!model::CelSpec(spec).covers_pod_controllers()) return chosen;
+  const doc::Value names = model::CelSpec(spec).pod_controllers();
+  if (names.is_null()) {
     for (const KnownKind& kind : kDefaultKinds) chosen.defaults.push_back(TargetOf(kind));
     chosen.cronjobs.push_back(TargetOf(kCronJob));
     return chosen;
   }
-  for (const doc::Value& item : names->as_list()) {
+  for (const doc::Value& item : names.as_list()) {
     if (!item.is_string()) continue;
     const std::string_view name = item.as_string();
     const auto* known = std::find_if(kDefaultKinds.begin(), kDefaultKinds.end(),

@@ -12,9 +12,11 @@
 #include <utility>
 #include <vector>
 
+#include "cel/syntax/access.h"
 #include "cel/syntax/ast.h"
+#include "cel/syntax/parser.h"
 #include "doc/accessors.h"
-#include "guide/cel_trees.h"
+#include "model/cel_spec.h"
 
 namespace portcullis::autogen {
 namespace {
@@ -236,9 +238,16 @@ class DebugContainerProbe {
     if (std::ranges::any_of(args, &PartialValue::may_fail)) return PartialValue::Failure();
     if (args.size() == 1) return Unary(name, args[0]);
     if (args.size() != 2) return {};
-    if (name == "_[_]" && node.target == cel::kNoExpr && IsVariables(ast_->children(node)[0].expr))
-      return Named("variables." + std::string(TextOf(args[1])));
+    if (const auto access = cel::AccessOf(*ast_, node)) return Accessed(*access, args[0], args[1]);
     return Binary(name, args[0], args[1]);
+  }
+
+  PartialValue Accessed(const cel::Access& access, const PartialValue& owner,
+                        const PartialValue& key) {
+    if (access.is_required_index() && IsVariables(access.owner))
+      return Named("variables." + std::string(TextOf(key)));
+    if (access.is_index() && owner.depth > 0) return {owner.kind, owner.depth - 1, owner.constant};
+    return access.is_optional ? Member(owner, TextOf(key)) : RequiredMember(owner, TextOf(key));
   }
 
   static PartialValue Choice(const PartialValue& condition, PartialValue then,
@@ -267,10 +276,6 @@ class DebugContainerProbe {
   }
 
   PartialValue Binary(std::string_view name, const PartialValue& a, const PartialValue& b) {
-    const bool is_index = name == "_[_]" || name == "_[?_]";
-    if (is_index && a.depth > 0) return {a.kind, a.depth - 1, a.constant};
-    if (name == "_[_]") return RequiredMember(a, TextOf(b));
-    if (name == "_?._" || name == "_[?_]") return Member(a, TextOf(b));
     if (name == "@in") {
       if (b.Is(Kind::kForced) && b.is_empty()) return PartialValue::Forced(doc::Value::Bool(false));
       return HasValue(Member(b, TextOf(a)));
@@ -294,11 +299,11 @@ class DebugContainerProbe {
 };
 
 // Returns the syntax trees of a list of expressions. That of an invalid expression has no root.
-std::vector<cel::Ast> TreesOf(const doc::Value& spec, std::string_view list) {
+std::vector<cel::Ast> TreesOf(std::span<const doc::Value> items) {
   std::vector<cel::Ast> out;
-  for (const doc::Value& item : doc::Items(spec, list)) {
+  for (const doc::Value& item : items) {
     cel::Ast& ast = out.emplace_back();
-    if (!guide::ParseAnyCel(item.StringAt("expression"), ast)) ast.root = cel::kNoExpr;
+    if (!cel::ParseWithAllMacros(item.StringAt("expression"), ast)) ast.root = cel::kNoExpr;
   }
   return out;
 }
@@ -306,16 +311,17 @@ std::vector<cel::Ast> TreesOf(const doc::Value& spec, std::string_view list) {
 }  // namespace
 
 DebugContainerReads FindDebugContainerReads(const doc::Value& spec) {
-  const std::vector<cel::Ast> variables = TreesOf(spec, "variables");
-  const std::vector<cel::Ast> conditions = TreesOf(spec, "matchConditions");
-  const std::vector<cel::Ast> validations = TreesOf(spec, "validations");
+  const model::CelSpec decoded(spec);
+  const std::vector<cel::Ast> variables = TreesOf(decoded.variables());
+  const std::vector<cel::Ast> conditions = TreesOf(decoded.match_conditions());
+  const std::vector<cel::Ast> validations = TreesOf(decoded.validations());
   DebugContainerReads out;
   // An author who tests `has(c.resources)` demands resources, although a cluster sends an empty
   // map. So the second run leaves that map out, and disregards the errors that this causes.
   for (const bool has_resources : {true, false}) {
     DebugContainerProbe probe(has_resources);
     for (std::size_t i = 0; i < variables.size(); ++i)
-      probe.Define(doc::Items(spec, "variables")[i].StringAt("name"), variables[i]);
+      probe.Define(decoded.variables()[i].StringAt("name"), variables[i]);
     for (const cel::Ast& condition : conditions) probe.Evaluate(condition);
     for (const cel::Ast& validation : validations) {
       const PartialValue result = probe.Evaluate(validation);

@@ -7,6 +7,7 @@
 #include "doc/accessors.h"
 #include "doc/edit.h"
 #include "match/request.h"
+#include "model/cel_spec.h"
 
 namespace portcullis::autogen {
 namespace {
@@ -31,8 +32,8 @@ bool AnyMatchesPodUpdates(std::span<const doc::Value> rules, std::string_view su
 
 std::optional<doc::Value> ConstraintsWithDebugging(std::string_view kind, const doc::Value& spec,
                                                    base::Arena& arena) {
-  doc::Value constraints = doc::MapAt(spec, "matchConstraints");
-  const std::span<const doc::Value> matching = doc::Items(constraints, "resourceRules");
+  doc::Value constraints = model::CelSpec(spec).constraints().written();
+  const std::span<const doc::Value> matching = model::Constraints(constraints).rules();
   if (!kind.ends_with("ValidatingPolicy") || !AnyMatchesPodUpdates(matching, "") ||
       AnyMatchesPodUpdates(matching, kDebugSubresource))
     return std::nullopt;

@@ -7,6 +7,7 @@
 #include "base/join.h"
 #include "doc/accessors.h"
 #include "go/text.h"
+#include "model/cel_spec.h"
 
 namespace portcullis::autogen {
 namespace {
@@ -46,7 +47,7 @@ std::string ExcludedPodsCondition(const doc::Value& constraints) {
   creation.ns = "default";
   creation.operation = match::Operation::kCreate;
   std::vector<std::string> names;
-  for (const doc::Value& written : doc::Items(constraints, "excludeResourceRules")) {
+  for (const doc::Value& written : model::Constraints(constraints).excluded_rules()) {
     const match::Rule rule = match::Rule::FromValue(written);
     if (!rule.MatchesResource(creation, creation.resource)) continue;
     for (const std::string& name : rule.resource_names) names.push_back(go::GoQuote(name));

@@ -6,9 +6,12 @@
 #include <set>
 #include <string>
 
+#include "cel/syntax/access.h"
 #include "cel/syntax/ast.h"
 #include "cel/syntax/parser.h"
 #include "doc/path.h"
+#include "model/cel_spec.h"
+#include "model/expressions.h"
 #include "schema/schema.h"
 
 namespace portcullis::autogen {
@@ -44,9 +47,7 @@ PresentFields FieldsOfEveryRequest(const doc::Value& policy) {
   bool has_object = true;
   bool has_name = true;
   bool has_namespace = true;
-  const doc::Value* constraints = doc::LookupKeys(policy, {"spec", "matchConstraints"});
-  for (const doc::Value& rule :
-       doc::Items(constraints == nullptr ? doc::Value() : *constraints, "resourceRules")) {
+  for (const doc::Value& rule : model::CelSpec::Of(policy).constraints().rules()) {
     has_object = has_object && !ListsAny(rule, "operations", {"*", "DELETE", "CONNECT"});
     has_namespace = has_namespace && IsNamespacedRule(rule);
     // Pods and Jobs may have no name during mutation: controllers use `generateName` for them, and
@@ -84,7 +85,10 @@ class FailureSearch {
       case cel::ExprKind::kList:
         return AreOperandsSafe(node, present);
       case cel::ExprKind::kCall:
-        return node.name == "_[_]" ? present.contains(FieldOf(id)) : IsCallSafe(node, present);
+        if (const auto access = cel::AccessOf(ast_, node))
+          return access->is_optional ? AreOperandsSafe(node, present)
+                                     : present.contains(FieldOf(id));
+        return IsCallSafe(node, present);
       case cel::ExprKind::kComprehension: {
         const cel::Comprehension& loop = ast_.comprehension(node);
         return IsSafe(loop.range, present) && IsSafe(loop.step, present);
@@ -104,8 +108,8 @@ class FailureSearch {
 
   bool IsCallSafe(const cel::Expr& call, const PresentFields& present) const {
     if (!IsOneOf(call.name, {"_&&_", "_||_"})) {
-      return IsOneOf(call.name, {"!_", "_==_", "_!=_", "@in", "_?._", "_[?_]", "orValue",
-                                 "hasValue", "startsWith", "endsWith", "contains"}) &&
+      return IsOneOf(call.name, {"!_", "_==_", "_!=_", "@in", "orValue", "hasValue", "startsWith",
+                                 "endsWith", "contains"}) &&
              AreOperandsSafe(call, present);
     }
     // An operand of `&&` or `||` matters only if the earlier ones do not decide, so it can rely on
@@ -138,14 +142,12 @@ class FailureSearch {
   std::string FieldOf(cel::ExprId id) const {
     const cel::Expr& node = ast_.node(id);
     if (node.kind == cel::ExprKind::kIdent) return std::string(node.name);
-    if (node.kind == cel::ExprKind::kSelect) return Below(node.target, node.name);
-    if (node.kind != cel::ExprKind::kCall || node.name != "_[_]") return {};
-    return EntryOf(ast_.children(node)[0].expr, ast_.children(node)[1].expr);
+    const auto access = cel::AccessOf(ast_, node);
+    return access && access->key && !access->is_optional ? Below(access->owner, *access->key) : "";
   }
   std::string EntryOf(cel::ExprId map, cel::ExprId key) const {
-    const cel::Expr& node = ast_.node(key);
-    const bool is_literal = node.kind == cel::ExprKind::kConst && node.value.is_string();
-    return is_literal ? Below(map, node.value.as_string()) : std::string();
+    const auto name = cel::TextOfNode(ast_, key);
+    return name ? Below(map, *name) : std::string();
   }
   std::string Below(cel::ExprId parent, std::string_view name) const {
     const std::string field = FieldOf(parent);
@@ -158,7 +160,7 @@ class FailureSearch {
 class OrValueSearch {
  public:
   explicit OrValueSearch(const doc::Value& spec) {
-    for (const doc::Value& variable : doc::Items(spec, "variables")) {
+    for (const doc::Value& variable : model::CelSpec(spec).variables()) {
       cel::Ast ast;
       cel::Issues issues;
       if (cel::Parse(variable.StringAt("expression"), {}, ast, issues) && IsOptional(ast, ast.root))
@@ -166,20 +168,13 @@ class OrValueSearch {
     }
   }
 
-  // Returns the first expression below `part` that may misuse `orValue`. It skips
-  // messageExpression, whose errors change no verdict. The document parsers limit the recursion
-  // depth.
-  std::string_view Find(const doc::Value& part, std::string_view field = {}) const {
-    if (part.is_string() && IsOneOf(field, {"expression", "valueExpression"}))
-      return IsLenient(part.as_string()) ? part.as_string() : "";
-    std::string_view found;
-    for (std::size_t i = 0; part.is_list() && found.empty() && i < part.size(); ++i)
-      found = Find(part.as_list()[i]);
-    if (!part.is_map()) return found;
-    for (const doc::MapEntry& entry : part.as_map()) {
-      if (found.empty() && entry.key.is_string()) found = Find(entry.value, entry.key.as_string());
+  // Returns the first expression that may misuse `orValue`. It skips messages, whose errors change
+  // no verdict.
+  std::string_view Find(const doc::Value& spec) const {
+    for (const model::Expression& one : model::ExpressionsOf(spec)) {
+      if (one.role != model::Role::kMessage && IsLenient(one.source)) return one.source;
     }
-    return found;
+    return {};
   }
 
  private:
@@ -211,11 +206,12 @@ class OrValueSearch {
       return IsOptional(ast, ast.comprehension(node).result);
     if (node.kind != cel::ExprKind::kCall) return false;
     const auto operands = ast.children(node);
-    if (node.name == "_[_]") return IsOptional(ast, operands[0].expr);
+    if (const auto access = cel::AccessOf(ast, node))
+      return access->is_optional || IsOptional(ast, access->owner);
     if (node.name == "_?_:_")
       return IsOptional(ast, operands[1].expr) && IsOptional(ast, operands[2].expr);
-    return IsOneOf(node.name, {"_?._", "_[?_]", "or", "first", "last", "of", "ofNonZeroValue",
-                               "none", "optional.of", "optional.none", "extract", "validate"});
+    return IsOneOf(node.name, {"or", "first", "last", "of", "ofNonZeroValue", "none", "optional.of",
+                               "optional.none", "extract", "validate"});
   }
 
   std::set<std::string, std::less<>> optional_variables_;

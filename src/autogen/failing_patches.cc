@@ -10,8 +10,11 @@
 #include <utility>
 
 #include "cel/check/schema_types.h"
+#include "cel/syntax/access.h"
+#include "cel/syntax/parser.h"
 #include "doc/accessors.h"
-#include "guide/cel_trees.h"
+#include "model/cel_spec.h"
+#include "model/expressions.h"
 #include "schema/schema.h"
 
 namespace portcullis::autogen {
@@ -123,8 +126,7 @@ class CopyTracer {
       return std::ranges::count(names, node.name) != 0;
     };
     const auto arguments = ast_.children(node);
-    if (is({"_?._", "_[_]", "_[?_]"}))
-      return MemberOf(arguments[0].expr, guide::TextOfNode(ast_, arguments[1].expr));
+    if (const auto access = cel::AccessOf(ast_, node)) return MemberOf(access->owner, access->key);
     if (is({"cel.@mapInsert"}) && arguments.size() == 3)
       return EitherCopy(Of(arguments[0].expr), HolderOf(Of(arguments[2].expr)));
     Copies operands = Of(node.target);
@@ -169,7 +171,7 @@ class CopyTracer {
 // plain maps in every version.
 std::set<const Schema*> SchemasMatchedBy(const doc::Value& spec) {
   std::set<const Schema*> schemas;
-  for (const doc::Value& rule : doc::Items(doc::MapAt(spec, "matchConstraints"), "resourceRules")) {
+  for (const doc::Value& rule : model::CelSpec(spec).constraints().rules()) {
     const auto names = [&rule](std::string_view field, std::string_view wanted) {
       return std::ranges::any_of(doc::StringViewsAt(rule, field), [wanted](std::string_view name) {
         name = name.substr(0, name.find('/'));
@@ -190,7 +192,7 @@ CopiesByName GoValuesOfRequest(const doc::Value& spec) {
     const schema::Kind* kind = schema::TypeTable::Builtin().FindKind(api_version, name);
     return kind == nullptr || kind->schema == nullptr ? Copies() : Copies{{kind->schema}};
   };
-  const doc::Value param_kind = doc::MapAt(spec, "paramKind");
+  const doc::Value param_kind = model::CelSpec(spec).param_kind();
   const Copies object = {SchemasMatchedBy(spec)};
   CopiesByName names = {
       {"object", object},
@@ -210,30 +212,30 @@ CopiesByName GoValuesOfRequest(const doc::Value& spec) {
 
 std::vector<FailingPatch> FindFailingPatches(const doc::Value& spec, int kubernetes) {
   std::vector<FailingPatch> found;
-  if (kubernetes < 37 || doc::Items(spec, "mutations").empty()) return found;
+  if (kubernetes < 37 || model::CelSpec(spec).mutations().empty()) return found;
   CopiesByName names = GoValuesOfRequest(spec);
-  const auto trace = [&](const doc::Value& owner, const doc::Path& path) {
+  const auto trace = [&](const model::Expression& expression) {
     cel::Ast ast;
-    if (!guide::ParseAnyCel(owner.StringAt("expression"), ast)) return Copies();
+    if (!cel::ParseWithAllMacros(expression.source, ast)) return Copies();
     CopyTracer tracer(ast, names);
     Copies value = tracer.Of(ast.root);
     for (const std::uint32_t position : tracer.copying()) {
-      found.push_back({path, position,
+      found.push_back({doc::ParsePath(expression.path).value_or({}), position,
                        "from Kubernetes 1.37 on, a native JSON Patch denies the request if its "
                        "value holds a list, map or object that is copied from a built-in object",
                        "copy only strings, numbers and booleans, and add to a list item by item"});
     }
     return value;
   };
-  std::int64_t index = 0;
-  for (const doc::Value& variable : doc::Items(spec, "variables")) {
-    Copies value = trace(variable, {"spec", "variables", index++, "expression"});
-    names["variables." + std::string(variable.StringAt("name"))] = std::move(value);
+  const std::vector<model::Expression> expressions = model::ExpressionsOf(spec);
+  for (const model::Expression& one : expressions) {
+    if (one.role != model::Role::kVariable) continue;
+    Copies value = trace(one);
+    names["variables." + std::string(one.owner.StringAt("name"))] = std::move(value);
   }
-  index = 0;
-  for (const doc::Value& mutation : doc::Items(spec, "mutations"))
-    trace(doc::MapAt(mutation, "jsonPatch"),
-          {"spec", "mutations", index++, "jsonPatch", "expression"});
+  for (const model::Expression& one : expressions) {
+    if (one.role == model::Role::kJsonPatch) trace(one);
+  }
   return found;
 }
 

@@ -8,6 +8,7 @@
 #include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/path.h"
+#include "model/expressions.h"
 
 namespace portcullis::autogen {
 
@@ -159,7 +160,7 @@ class SpecMover {
       if (!entry.key.is_string()) continue;
       const std::string_view key = entry.key.as_string();
       if (entry.value.is_string()) {
-        if (key == "expression" || key == "subjectExpression") {
+        if (model::RoleAt(MovePlace(path, key))) {
           changed = Expression(changed, key, path);
         }
       } else {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "autogen/walker.h"
+#include "cel/syntax/access.h"
 #include "cel/syntax/lexer.h"
 #include "cel/syntax/parser.h"
 
@@ -53,15 +54,14 @@ std::size_t TokenIndex(const std::vector<cel::Token>& tokens, std::uint32_t at) 
 namespace {
 
 // Can it be followed by `.field` as it stands?
-bool IsPlainOperand(const cel::Expr& node) {
+bool IsPlainOperand(const cel::Ast& ast, const cel::Expr& node) {
   switch (node.kind) {
     case cel::ExprKind::kIdent:
       return true;
     case cel::ExprKind::kSelect:
       return !node.test_only;
     case cel::ExprKind::kCall:
-      return node.name == "_?._" || node.name == "_[_]" || node.name == "_[?_]" ||
-             node.name.front() != '_';
+      return cel::AccessOf(ast, node) || node.name.front() != '_';
     default:
       return false;
   }
@@ -117,7 +117,7 @@ Moved Mover::Rewrite(std::string_view text, Alias* alias) {
     alias->kind = root.kind;
     alias->list = root.list;
     alias->optional = root.optional;
-    alias->plain = IsPlainOperand(node);
+    alias->plain = IsPlainOperand(ast, node);
     alias->kept_text = walker.Render(root, true, true);
     alias->moved_text = walker.Render(root, false, true);
     walker.CastVotes(root);

@@ -19,30 +19,31 @@
 #include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/path.h"
+#include "model/cel_spec.h"
+#include "model/expressions.h"
 #include "schema/kubernetes_version.h"
 
 namespace portcullis::autogen {
 
 namespace {
 
-// Whether an expression in this part of a policy or exception has one of these names, also quoted.
-bool HasName(const doc::Value& value, std::span<const std::string_view> names,
-             std::string_view field = {}) {
-  if (value.is_string() && field == "expression") {
-    const std::string_view source = value.as_string();
-    return std::ranges::any_of(Tokenize(source), [&](const cel::Token& token) {
-      std::string_view text = token.Text(source);
-      if (text.size() > 1 && (text.front() == '\'' || text.front() == '"'))
-        text = text.substr(1, text.size() - 2);
-      return std::ranges::count(names, text) != 0;
-    });
-  }
-  if (value.is_list())
-    return std::ranges::any_of(value.as_list(),
-                               [&](const auto& item) { return HasName(item, names); });
-  return value.is_map() && std::ranges::any_of(value.as_map(), [&](const doc::MapEntry& entry) {
-           return entry.key.is_string() && HasName(entry.value, names, entry.key.as_string());
-         });
+// Whether the expression has one of these names, also quoted.
+bool HasName(std::string_view source, std::span<const std::string_view> names) {
+  return std::ranges::any_of(Tokenize(source), [&](const cel::Token& token) {
+    std::string_view text = token.Text(source);
+    if (text.size() > 1 && (text.front() == '\'' || text.front() == '"'))
+      text = text.substr(1, text.size() - 2);
+    return std::ranges::count(names, text) != 0;
+  });
+}
+
+// Whether an expression that decides the result of a policy or exception has one of these names.
+bool HasName(const doc::Value& document, std::span<const std::string_view> names) {
+  return std::ranges::any_of(
+      model::ExpressionsOf(doc::FieldAt(document, "spec")), [&](const model::Expression& one) {
+        return one.role != model::Role::kMessage && one.role != model::Role::kAuditAnnotation &&
+               HasName(one.source, names);
+      });
 }
 
 // Whether a JSON Patch in the expression names a position in a list, as in `/spec/containers/-`.
@@ -61,7 +62,7 @@ bool MatchesJobUpdates(const doc::Value& constraints) {
   update.resource = {"batch", "v1", "jobs"};
   update.ns = "default";
   update.operation = match::Operation::kUpdate;
-  return std::ranges::any_of(doc::Items(constraints, "resourceRules"), [&](const doc::Value& rule) {
+  return std::ranges::any_of(model::Constraints(constraints).rules(), [&](const doc::Value& rule) {
     return match::Rule::FromValue(rule).MatchesResource(update, update.resource);
   });
 }
@@ -114,7 +115,7 @@ class Translation {
   // API server would. `written` is as for ToNative.
   void SkipAsWebhookDoes(std::span<const std::string> written) {
     if (!mutating_) return;
-    const doc::Value constraints = doc::MapAt(doc::MapAt(policy_, "spec"), "matchConstraints");
+    const doc::Value constraints = model::CelSpec::Of(policy_).constraints().written();
     if (std::string condition = ExcludedPodsCondition(constraints); !condition.empty())
       skips_.push_back({"not-an-excluded-pod", std::move(condition)});
     if (!MatchesJobUpdates(constraints) || std::ranges::none_of(written, IsInJobTemplate)) return;
@@ -141,9 +142,11 @@ class Translation {
     NameLists();
     const doc::Value spec = PolicySpec();
     // The API server compiles such a condition, but gives it null for the Namespace.
-    if (const doc::Value* conditions = spec.Find("matchConditions");
-        conditions != nullptr &&
-        HasName(*conditions, std::array{std::string_view("namespaceObject")})) {
+    const auto reads_namespace = [](const doc::Value& condition) {
+      return HasName(condition.StringAt("expression"),
+                     std::array{std::string_view("namespaceObject")});
+    };
+    if (std::ranges::any_of(model::CelSpec(spec).match_conditions(), reads_namespace)) {
       Refuse("a native match condition cannot read namespaceObject; use a namespaceSelector");
       return std::move(form_);
     }
@@ -192,18 +195,12 @@ class Translation {
     if (spec_ == nullptr || !spec_->is_map()) Refuse("it has no spec");
   }
 
-  bool IsSet(std::initializer_list<std::string_view> path, bool wanted) const {
-    const doc::Value* value = doc::LookupKeys(*spec_, path);
-    return value != nullptr && value->is_bool() && value->as_bool() == wanted;
-  }
-
   void CheckSpec() {
-    const std::string_view mode =
-        spec_->Find("evaluation") == nullptr ? "" : spec_->Find("evaluation")->StringAt("mode");
-    if (!mode.empty() && mode != "Kubernetes") {
-      Refuse("evaluation.mode " + std::string(mode) + " has no native form");
+    const model::CelSpec spec(*spec_);
+    if (spec.declared_mode() != model::Mode::kKubernetes) {
+      Refuse("evaluation.mode " + std::string(spec.mode_name()) + " has no native form");
     }
-    if (IsSet({"evaluation", "admission", "enabled"}, false)) {
+    if (!spec.on_admission()) {
       Refuse("evaluation.admission is off, and native policies work at admission only");
     }
     if (SparesControllers(policy_)) {
@@ -216,11 +213,10 @@ class Translation {
       Refuse("it allows self-service exceptions, and a native policy has none");
     }
     if (mutating_) {
-      if (IsSet({"evaluation", "mutateExisting", "enabled"}, true) ||
-          spec_->Find("targetMatchConstraints") != nullptr) {
+      if (spec.mutates_existing() || spec.targets()) {
         Refuse("native policies do not change existing objects");
       }
-      if (IsSet({"evaluation", "useServerSideApply"}, true)) {
+      if (spec.replaces_atomics()) {
         Refuse("evaluation.useServerSideApply has no native form");
       }
       if (spec_->Find("auditAnnotations") != nullptr) {
@@ -233,7 +229,8 @@ class Translation {
     }
     const std::string_view native =
         mutating_ ? "mutatingAdmissionPolicy" : "validatingAdmissionPolicy";
-    if (suffix_.empty() && !IsSet({"autogen", native, "enabled"}, true)) {
+    if (suffix_.empty() &&
+        !(mutating_ ? spec.wants_native_mutation() : spec.wants_native_validation())) {
       form_.warnings.push_back("Kyverno generates a native policy only with spec.autogen." +
                                std::string(native) + ".enabled: true");
     }
@@ -515,7 +512,7 @@ std::vector<NativeForm> ToNative(const doc::Value& policy, std::span<const doc::
   const Generated generated = Generate(policy, arena);
   for (const Variant& variant : generated.variants) {
     // Without operations the rule for Pods matches nothing, and neither does this one.
-    if (variant.spec.Find("matchConstraints") == nullptr) continue;
+    if (!model::CelSpec(variant.spec).constraints()) continue;
     out.push_back(Translation(policy, variant, exceptions, fidelity, arena).Run());
   }
   for (const Refusal& refusal : generated.refusals) {

@@ -10,6 +10,7 @@
 #include "cel/check/schema_types.h"
 #include "doc/accessors.h"
 #include "doc/path.h"
+#include "model/cel_spec.h"
 #include "model/exception.h"
 
 namespace portcullis::autogen {
@@ -45,7 +46,7 @@ std::string ListLiteral(std::span<const doc::Value> items) {
 }
 
 bool IgnoresFailures(const doc::Value& policy) {
-  return doc::FieldAt(policy, "spec").StringAt("failurePolicy") == "Ignore";
+  return model::CelSpec::Of(policy).ignores_errors();
 }
 
 // All conditions of an exception, joined with `&&`.
@@ -57,8 +58,8 @@ struct Conjunction {
 
 Conjunction ConditionsOf(const doc::Value& spec) {
   Conjunction all;
-  const auto add = [&](std::string_view list) {
-    for (const doc::Value& item : doc::Items(spec, list)) {
+  const auto add = [&](std::span<const doc::Value> items) {
+    for (const doc::Value& item : items) {
       const std::string_view expression = item.StringAt("expression");
       if (expression.empty()) continue;
       if (!all.expression.empty()) all.expression += " && ";
@@ -67,8 +68,8 @@ Conjunction ConditionsOf(const doc::Value& spec) {
       ++all.count;
     }
   };
-  add("matchConditions");
-  add("validations");
+  add(model::CelSpec(spec).match_conditions());
+  add(model::CelSpec(spec).validations());
   return all;
 }
 
@@ -82,7 +83,7 @@ std::string WhyNotNative(const doc::Value& exception) {
     return " expires, and a native policy cannot; it has expiresAt or a time to live";
   if (const std::string field = UntranslatedExceptionField(exception); !field.empty())
     return " has " + field + ", which a native policy cannot express";
-  for (const doc::Value& control : doc::Items(spec, "validations")) {
+  for (const doc::Value& control : model::CelSpec(spec).validations()) {
     const std::string_view source = control.StringAt("expression");
     for (const cel::Token& token : Tokenize(source)) {
       if (token.type != TokenType::kIdentifier) continue;
@@ -98,14 +99,14 @@ std::string WhyNotNative(const doc::Value& exception) {
 // Returns why a native policy cannot reproduce the exception exactly (Fidelity::kExact), or "" if
 // it can.
 std::string WhyNotExact(const doc::Value& spec, const doc::Value& policy) {
-  if (!doc::Items(spec, "validations").empty())
+  if (!model::CelSpec(spec).validations().empty())
     return " has validations, whose messages a native policy cannot show";
   if (!spec.StringAt("evaluationMode").empty())
     return " has evaluationMode, which a native policy cannot express";
   if (policy.StringAt("kind") == "MutatingPolicy" &&
       doc::Items(spec, "images").size() + doc::Items(spec, "allowedValues").size() != 0)
     return " has images or allowedValues, which are translated only for validations";
-  if (!doc::Items(spec, "matchConditions").empty() && IgnoresFailures(policy))
+  if (!model::CelSpec(spec).match_conditions().empty() && IgnoresFailures(policy))
     return " has matchConditions, whose failure would skip a policy with failurePolicy Ignore";
   return {};
 }
@@ -148,7 +149,7 @@ FoldedExceptions FoldExceptions(const doc::Value& policy, std::span<const doc::V
     const Conjunction all = ConditionsOf(*spec);
     const std::span<const doc::Value> images = doc::Items(*spec, "images");
     const std::span<const doc::Value> values = doc::Items(*spec, "allowedValues");
-    if (!doc::Items(*spec, "validations").empty()) {
+    if (!model::CelSpec(*spec).validations().empty()) {
       folded.warnings.push_back(title + " has validations whose messages are not shown");
     }
     if (spec->StringAt("reportResult") == "pass") {

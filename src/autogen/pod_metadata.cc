@@ -4,6 +4,7 @@
 
 #include "autogen/mover.h"
 #include "doc/accessors.h"
+#include "model/cel_spec.h"
 
 namespace portcullis::autogen {
 namespace {
@@ -35,9 +36,9 @@ bool IsWrittenForControllers(const doc::Value& exception) {
         .Move(item.StringAt("expression"))
         .is_for_controllers;
   };
-  const doc::Value spec = doc::MapAt(exception, "spec");
-  return std::ranges::any_of(doc::Items(spec, "matchConditions"), is_for_controllers) ||
-         std::ranges::any_of(doc::Items(spec, "validations"), is_for_controllers);
+  const auto spec = model::CelSpec::Of(exception);
+  return std::ranges::any_of(spec.match_conditions(), is_for_controllers) ||
+         std::ranges::any_of(spec.validations(), is_for_controllers);
 }
 
 Author AuthorOfException(const doc::Value& exception) {

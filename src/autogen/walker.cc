@@ -4,6 +4,7 @@
 #include <array>
 
 #include "autogen/controllers.h"
+#include "cel/syntax/access.h"
 
 namespace portcullis::autogen {
 
@@ -349,10 +350,9 @@ std::optional<std::string_view> ConstantText(const Expr& node) {
 Shape Walker::VisitCall(const Expr& node) {
   if (node.target != cel::kNoExpr) return VisitMethod(node);
   const std::span<const cel::Child> args = ast_.children(node);
-  const bool optional = node.name == "_[?_]" || node.name == "_?._";
-  if ((optional || node.name == "_[_]") && args.size() == 2) {
+  if (const auto found = cel::AccessOf(ast_, node)) {
     const Expr& index = ast_.node(args[1].expr);
-    const Access access{ConstantText(index), node.name != "_?._", optional};
+    const Access access{ConstantText(index), found->is_index(), found->is_optional};
     if (!access.field) Visit(args[1].expr);
     return VisitAccess(node, args[0].expr, access);
   }

@@ -9,8 +9,10 @@
 #include <vector>
 
 #include "background/cluster/objects.h"
+#include "cel/syntax/access.h"
+#include "cel/syntax/parser.h"
 #include "doc/accessors.h"
-#include "guide/cel_trees.h"
+#include "model/cel_spec.h"
 #include "policy/kyverno/common/exception_scope.h"
 #include "schema/names.h"
 
@@ -81,17 +83,17 @@ NamespaceLimit LimitOfCondition(const cel::Ast& ast, cel::ExprId id) {
     return LimitOfEither(LimitOfCondition(ast, left), LimitOfCondition(ast, right));
   std::vector<std::string> names;
   if (call.name == "_==_") {
-    if (guide::TextOfNode(ast, left)) std::swap(left, right);
-    names.emplace_back(guide::TextOfNode(ast, right).value_or(""));
+    if (cel::TextOfNode(ast, left)) std::swap(left, right);
+    names.emplace_back(cel::TextOfNode(ast, right).value_or(""));
   } else if (call.name == "@in" && ast.node(right).kind == cel::ExprKind::kList) {
     for (const cel::Child& item : ast.children(ast.node(right)))
-      names.emplace_back(guide::TextOfNode(ast, item.expr).value_or(""));
+      names.emplace_back(cel::TextOfNode(ast, item.expr).value_or(""));
   }
   // A namespaced object has a namespace, so the default of `orValue` does not matter.
   if (ast.node(left).kind == cel::ExprKind::kCall && ast.node(left).name == "__orValueCompat__" &&
       ast.node(left).count == 2)
     left = ast.children(ast.node(left))[0].expr;
-  const std::string path = guide::PathOfNode(ast, left);
+  const std::string path = cel::PathOfNode(ast, left);
   const bool is_namespace = path == "object.metadata.namespace" || path == "request.namespace" ||
                             path == "namespaceObject.metadata.name";
   return is_namespace ? LimitToNames(names) : std::nullopt;
@@ -120,9 +122,9 @@ Attachment Attachment::Of(const Value& document, policy::ExceptionUse use) {
   out.namespaces = LimitOfBoth(LimitToNames({scope.tenant}), LimitToNames(scope.namespaces));
   if (out.namespaces) return out;
   out.namespaces = LimitOfMatch(MapAt(spec, "match"));
-  for (const Value& condition : doc::Items(spec, "matchConditions")) {
+  for (const Value& condition : model::CelSpec(spec).match_conditions()) {
     out.reaches_cluster_scope = true;
-    if (cel::Ast ast; guide::ParseAnyCel(condition.StringAt("expression"), ast))
+    if (cel::Ast ast; cel::ParseWithAllMacros(condition.StringAt("expression"), ast))
       out.namespaces = LimitOfBoth(std::move(out.namespaces), LimitOfCondition(ast, ast.root));
   }
   return out;

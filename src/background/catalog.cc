@@ -10,6 +10,8 @@
 #include "background/cluster/objects.h"
 #include "base/text.h"
 #include "json/json.h"
+#include "model/cel_spec.h"
+#include "model/field_names.h"
 #include "model/policy.h"
 #include "policy/common/verdict.h"
 #include "policy/kyverno/cel/facts.h"
@@ -46,7 +48,7 @@ std::uint64_t SelectionDigest(const policy::FollowUp& follow_up, bool is_classic
 // the digest of a rule as it is written, including that flag, although the flag matters only when
 // the rule is removed.
 std::vector<std::int64_t> EqualDigests(const policy::FollowUp& follow_up, bool is_classic) {
-  constexpr std::string_view kFlag = "orphanDownstreamOnPolicyDelete";
+  constexpr std::string_view kFlag = model::field::kOrphan;
   base::Arena arena;
   const Value holder = is_classic ? follow_up.written : follow_up.definition;
   const std::string_view section = is_classic ? "generate" : "evaluation";
@@ -98,18 +100,17 @@ bool IsConstantSelector(const Value& part) {
 // Returns true if Kyverno fails to list the policy's targets or triggers. Kyverno sends an empty
 // selector as "<none>", which the API server rejects (pkg/background/mpol/processor.go,
 // pkg/policy/gpol.go).
-bool IsUnlistedInKyverno(const policy::PolicyKind& kind, const Value& spec) {
-  const Value targets = MapAt(spec, "targetMatchConstraints");
-  const Value constraints =
-      doc::Items(targets, "resourceRules").empty() ? MapAt(spec, "matchConstraints") : targets;
-  const auto is_empty = [&](std::string_view name) {
-    const Value selector = FieldAt(constraints, {name});
+bool IsUnlistedInKyverno(const policy::PolicyKind& kind, const model::CelSpec& spec) {
+  const model::Constraints targets = spec.targets();
+  const model::Constraints constraints = targets.rules().empty() ? spec.constraints() : targets;
+  const auto is_empty = [](const Value& selector) {
     return selector.is_map() && MapAt(selector, "matchLabels").size() == 0 &&
            doc::Items(selector, "matchExpressions").empty();
   };
-  if (kind.verb == policy::Verb::kGenerate) return is_empty("objectSelector");
-  return kind.verb == policy::Verb::kMutate && targets.StringAt("expression").empty() &&
-         (is_empty("objectSelector") || (!kind.namespaced && is_empty("namespaceSelector")));
+  if (kind.verb == policy::Verb::kGenerate) return is_empty(constraints.object_selector());
+  return kind.verb == policy::Verb::kMutate && targets.expression().empty() &&
+         (is_empty(constraints.object_selector()) ||
+          (!kind.namespaced && is_empty(constraints.namespace_selector())));
 }
 
 // Sets what the `match` and `exclude` of a classic rule say, and which roles matter to the rule.
@@ -146,19 +147,21 @@ void ReadExpressions(const analysis::Rule& rule, TriggerRule& out) {
       rule.has_unknown_reads || rule.reads.contains("request/operation") ||
       (request != rule.reads.end() && (request->second.is_whole || request->second.is_indexed));
   const Value spec = MapAt(rule.document, "spec");
-  const auto has_selector = [&](std::string_view name) {
-    return MapAt(MapAt(spec, "matchConstraints"), name).size() != 0;
+  const model::Constraints constraints = model::CelSpec(spec).constraints();
+  const auto is_set = [](const Value& selector) {
+    return selector.is_map() && selector.size() != 0;
   };
-  const bool has_expressions =
-      !FieldAt(rule.spec, "preconditions").is_null() ||
-      !doc::Items(spec, "matchConditions").empty() ||
-      !doc::Items(MapAt(spec, "webhookConfiguration"), "matchConditions").empty();
-  out.has_conditions = out.has_conditions || has_expressions || has_selector("objectSelector") ||
-                       has_selector("namespaceSelector");
+  const bool has_expressions = !FieldAt(rule.spec, "preconditions").is_null() ||
+                               !model::CelSpec(spec).match_conditions().empty() ||
+                               !model::DecodeSettings(spec).request_conditions.items().empty();
+  out.has_conditions = out.has_conditions || has_expressions ||
+                       is_set(constraints.object_selector()) ||
+                       is_set(constraints.namespace_selector());
   if (!has_expressions) return;
   for (const auto& [path, read] : rule.reads) {
-    if (!analysis::IsReadIn(rule, path,
-                            {"preconditions", "matchConditions", "webhookConfiguration"}))
+    if (!analysis::IsReadIn(
+            rule, path,
+            {"preconditions", model::field::kMatchConditions, model::field::kWebhookConfiguration}))
       continue;
     std::vector<std::string> steps = doc::ParsePointer("/" + path).value_or({""});
     const bool is_of_request = steps[0] == "request" && steps.size() > 1 && steps[1] != "name" &&
@@ -196,9 +199,8 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
   out.match_digest = static_cast<std::int64_t>(HashOf(follow_up.match));
   out.could_follow_watch = out.follows_watch();
   if (kind.has_rules) ReadFilters(follow_up.written, out);
-  out.is_unlisted = IsUnlistedInKyverno(kind, MapAt(document, "spec"));
-  out.has_target_expression =
-      !MapAt(MapAt(document, "spec"), "targetMatchConstraints").StringAt("expression").empty();
+  out.is_unlisted = IsUnlistedInKyverno(kind, model::CelSpec::Of(document));
+  out.has_target_expression = !model::CelSpec::Of(document).targets().expression().empty();
   if (!out.generates) return out;
 
   out.selection_digest = SelectionDigest(follow_up, kind.has_rules);
@@ -228,12 +230,7 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
 }
 
 bool DeniesViolations(const policy::PolicyKind& kind, const Value& spec) {
-  if (!kind.has_rules) {
-    const std::span<const Value> actions = doc::Items(spec, "validationActions");
-    return actions.empty() || std::ranges::any_of(actions, [](const Value& action) {
-             return action.is_string() && policy::Refuses(action.as_string());
-           });
-  }
+  if (!kind.has_rules) return model::CelSpec(spec).actions().deny;
   const model::Policy decoded = model::DecodePolicy(spec);
   return decoded.settings.actions.action() == model::Action::kEnforce ||
          std::ranges::any_of(decoded.rules, [](const model::Rule& rule) {
@@ -290,8 +287,7 @@ std::array<std::string_view, 3> WrittenNames(std::string_view rule) {
 std::vector<match::Rule> UnresolvedResourcesOf(const policy::FollowUp& follow_up,
                                                const Value& document) {
   std::vector<match::Rule> out;
-  for (const Value& rule :
-       doc::Items(MapAt(document, {"spec", "matchConstraints"}), "resourceRules"))
+  for (const Value& rule : model::CelSpec::Of(document).constraints().rules())
     out.push_back(match::Rule::FromValue(rule));
   if (!follow_up.index) return out;
   for (const policy::IndexEntry::KindUse& use : follow_up.index->kinds)
@@ -505,8 +501,8 @@ void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number,
   entry.denies = analysis.denies;
   entry.schedule = facts.schedule;
   entry.propagation = facts.propagation;
-  if (const Value* param = doc::LookupKeys(document, {"spec", "paramKind"}))
-    param_kinds_.emplace(param->StringAt("apiVersion"), param->StringAt("kind"));
+  if (const Value param = model::CelSpec::Of(document).param_kind(); param.is_map())
+    param_kinds_.emplace(param.StringAt("apiVersion"), param.StringAt("kind"));
   by_info_[&info] = &entry;
   by_namespace_[info.ns].push_back(&entry);
   if (entry.is_reported) reported_[{info.type->source, entry.Name()}] = &entry;

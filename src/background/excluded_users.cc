@@ -11,6 +11,7 @@
 #include "background/cluster/objects.h"
 #include "cel/check/environments.h"
 #include "cel/eval/program.h"
+#include "model/field_names.h"
 
 namespace portcullis::background {
 namespace {
@@ -31,7 +32,7 @@ Users UsersOfConditions(const Value& conditions) {
   base::Arena arena;
   const std::vector<analysis::Rule> rules = analysis::RulesOf(MapWithoutUnset(
       arena, {{"kind", "ValidatingAdmissionPolicy"},
-              {"spec", MapWithoutUnset(arena, {{"matchConditions", conditions}})}}));
+              {"spec", MapWithoutUnset(arena, {{model::field::kMatchConditions, conditions}})}}));
   Users out = Users::kNobody;
   for (const auto& [path, read] : rules.front().reads) {
     if (analysis::IsWithin(path, "authorizer")) return Users::kAnybody;

@@ -13,6 +13,8 @@
 #include "base/strings.h"
 #include "doc/edit.h"
 #include "doc/path.h"
+#include "model/cel_spec.h"
+#include "model/field_names.h"
 
 namespace portcullis::baseline {
 namespace {
@@ -23,9 +25,14 @@ using Keys = std::vector<std::string>;
 
 // These fields only select the requests that a check runs on. The object fields that they read do
 // not contribute to the check's failure.
-constexpr std::string_view kSelectingFields[] = {
-    "match",           "exclude",          "preconditions",        "celPreconditions",
-    "matchConditions", "matchConstraints", "webhookConfiguration", "auditAnnotations"};
+constexpr std::string_view kSelectingFields[] = {"match",
+                                                 "exclude",
+                                                 "preconditions",
+                                                 "celPreconditions",
+                                                 model::field::kMatchConditions,
+                                                 model::field::kMatchConstraints,
+                                                 model::field::kWebhookConfiguration,
+                                                 model::field::kAuditAnnotations};
 
 // Lists the fields that `validate.podSecurity` reads, since it has no expressions to analyse. Paths
 // are separated by spaces.
@@ -91,7 +98,7 @@ Value WithOneValidation(const Value& block, std::string_view key, std::size_t nu
   const Value out =
       doc::WithEntry(arena, block, key, doc::MakeList(arena, validations.subspan(number - 1, 1)));
   analysis::Texts needed = analysis::VariablesOfCel(validations[number - 1].StringAt("expression"));
-  const std::span<const Value> variables = doc::Items(block, "variables");
+  const std::span<const Value> variables = model::CelSpec(block).variables();
   doc::ListBuilder kept;
   // A variable can only use earlier variables, so one backward pass finds all that are needed.
   for (std::size_t i = variables.size(); i-- != 0;) {
@@ -124,8 +131,9 @@ class ReadsFinder {
     }
     // In the HTTP and Envoy modes, expressions use other field names than the payload does, so the
     // whole object counts as read.
-    const std::string_view mode = FieldOf(rule.spec, "evaluation").StringAt("mode");
-    if (rule.has_unknown_reads || mode == "HTTP" || mode == "Envoy") out_.object.is_whole = true;
+    const model::Mode mode = model::CelSpec(rule.spec).declared_mode();
+    if (rule.has_unknown_reads || mode == model::Mode::kHttp || mode == model::Mode::kEnvoy)
+      out_.object.is_whole = true;
     return std::move(out_);
   }
 
@@ -150,8 +158,8 @@ class ReadsFinder {
       is_moved_ = check_.kind != "Pod" &&
                   policy_.StringAt("apiVersion").starts_with("policies.kyverno.io/") &&
                   autogen::WhyNotEligible(spec).empty();
-      const Value one =
-          WithOneValidation(WithoutSelection(spec), "validations", check_.validation, arena_);
+      const Value one = WithOneValidation(WithoutSelection(spec), model::field::kValidations,
+                                          check_.validation, arena_);
       return std::move(analysis::RulesOf(doc::WithEntry(arena_, policy_, "spec", one)).front());
     }
     for (const char* prefix : {"", "autogen-", "autogen-cronjob-"}) {

@@ -164,7 +164,7 @@ class KnownDifferences {
              });
     };
     const auto lacks_digest = [this](const search::Objection& objection) {
-      return leaves_unpinned_ && objection.message.starts_with("missing digest for ");
+      return leaves_unpinned_ && objection.lacks_digest;
     };
     return after.effects.empty() && after.objections.empty() &&
            std::ranges::all_of(before.effects, only_annotates) &&

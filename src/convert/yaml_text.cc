@@ -7,6 +7,7 @@
 
 #include "base/join.h"
 #include "json/json.h"
+#include "model/expressions.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::convert {
@@ -22,21 +23,23 @@ bool IsPlainWord(const Value& value) {
 
 bool HasMembers(const Value& value) { return value.is_map() && value.size() != 0; }
 
-void WriteMembers(const Value& map, std::size_t indent, std::string& out) {
+// `path` leads to `map`, without list indexes.
+void WriteMembers(const Value& map, std::size_t indent, doc::Path& path, std::string& out) {
   for (const doc::MapEntry& entry : map.as_map()) {
     const Value& value = entry.value;
     const std::string_view key = entry.key.as_string();
     const std::string head = std::string(indent, ' ') + std::string(key) + ":";
+    path.emplace_back(std::string(key));
     const bool is_simple = IsPlainWord(entry.key);
     const bool is_list = is_simple && value.is_list() && value.size() != 0;
     if (is_simple && HasMembers(value)) {
       out += head + "\n";
-      WriteMembers(value, indent + 2, out);
+      WriteMembers(value, indent + 2, path, out);
     } else if (is_list && std::ranges::all_of(value.as_list(), HasMembers)) {
       out += head + "\n";
       for (const Value& item : value.as_list()) {
         const std::size_t start = out.size();
-        WriteMembers(item, indent + 2, out);
+        WriteMembers(item, indent + 2, path, out);
         out[start + indent] = '-';
       }
     } else if (is_list && std::ranges::all_of(value.as_list(), &Value::is_string)) {
@@ -47,7 +50,7 @@ void WriteMembers(const Value& map, std::size_t indent, std::string& out) {
                                                    : json::ToString(item);
                         }) +
              "]\n";
-    } else if (is_simple && key.ends_with("xpression") && value.is_string() &&
+    } else if (value.is_string() && model::RoleAt(path) &&
                yaml::ChooseStyle(value.as_string(), true) == yaml::StringStyle::kSingleQuoted) {
       out += head + " ";
       yaml::AppendLiteral(&out, value.as_string(), indent + 2, 2);
@@ -55,6 +58,7 @@ void WriteMembers(const Value& map, std::size_t indent, std::string& out) {
       base::Arena arena;
       yaml::Write(doc::MakeMap(arena, {&entry, 1}), &out, {.indent = static_cast<int>(indent)});
     }
+    path.pop_back();
   }
 }
 
@@ -62,7 +66,8 @@ void WriteMembers(const Value& map, std::size_t indent, std::string& out) {
 
 std::string PolicyYaml(const Value& document) {
   std::string out;
-  WriteMembers(document, 0, out);
+  doc::Path path;
+  WriteMembers(document, 0, path, out);
   return out;
 }
 

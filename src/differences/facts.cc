@@ -20,6 +20,7 @@
 #include "doc/literals.h"
 #include "go/text.h"
 #include "json/json.h"
+#include "model/cel_spec.h"
 #include "model/exception.h"
 #include "model/field_names.h"
 #include "model/policy.h"
@@ -99,8 +100,7 @@ void AddRules(const Value& document, std::vector<Scoped>& all, base::Arena& aren
   for (Rule& rule : analysis::RulesOf(document)) {
     Scoped& out = all.emplace_back(Scoped{std::move(rule), SubjectOf(document)});
     AddMatch(FieldOf(out.rule.spec, "match"), out);
-    for (const Value& one :
-         doc::Items(FieldOf(out.rule.spec, "matchConstraints"), "resourceRules")) {
+    for (const Value& one : model::CelSpec(out.rule.spec).constraints().rules()) {
       AddStrings(one, "resources", out.kinds);
       AddStrings(one, "operations", out.operations);
     }
@@ -134,7 +134,7 @@ bool IsMissedByKyverno(const Rule& rule) {
       const bool is_of_pod = std::ranges::any_of(
           kOfPod, [&own = path](std::string_view start) { return analysis::IsWithin(own, start); });
       const auto is_expression = [](const std::string& place) {
-        return !place.starts_with("matchConstraints") && !analysis::IsMessage(place);
+        return !place.starts_with(model::field::kMatchConstraints) && !analysis::IsMessage(place);
       };
       if (is_of_pod && !read.is_image && rewritten.ReadsWhole(path) &&
           std::ranges::any_of(read.places, is_expression))
@@ -154,11 +154,10 @@ bool Overlap(const Texts& a, const Texts& b) {
 
 bool MutatesRequests(const Scoped& one) {
   const Value spec = FieldOf(one.rule.document, "spec");
-  const Value admits = one.rule.family == Family::kKyvernoClassic
-                           ? FieldOf(spec, "admission")
-                           : FieldOf(FieldOf(FieldOf(spec, "evaluation"), "admission"), "enabled");
-  return one.rule.type == Type::kMutate && one.rule.family != Family::kNative &&
-         !(admits.is_bool() && !admits.as_bool());
+  const bool admits = one.rule.family == Family::kKyvernoClassic
+                          ? model::DecodeSettings(spec).on_admission
+                          : model::CelSpec(spec).on_admission();
+  return one.rule.type == Type::kMutate && one.rule.family != Family::kNative && admits;
 }
 
 // Returns the `resources` of a classic rule's filters. Every request that the rule matches
@@ -361,14 +360,15 @@ class FactWriter {
   }
 
   Value Generation(const Rule& rule) {
-    const auto is_on = [&](std::string_view name) {
-      Value flag = rule.family == Family::kKyvernoClassic
-                       ? FieldOf(FieldOf(rule.spec, "generate"), name)
-                       : FieldOf(FieldOf(FieldOf(rule.spec, "evaluation"), name), "enabled");
-      if (flag.is_null()) flag = FieldOf(FieldOf(rule.document, "spec"), name);
-      return Value::Bool(rule.type == Type::kGenerate && flag.is_bool() && flag.as_bool());
-    };
     const bool generates = rule.type == Type::kGenerate;
+    const model::CelSpec spec(rule.spec);
+    bool synchronizes = spec.synchronizes();
+    bool on_existing = spec.generates_existing();
+    if (generates && rule.family == Family::kKyvernoClassic) {
+      const model::Rule decoded = model::DecodeRule(rule.spec);
+      synchronizes = decoded.generate.synchronizes;
+      on_existing = model::DecodeSettings(FieldOf(rule.document, "spec")).RunsOnExisting(decoded);
+    }
     const auto deletes = [&](analysis::Deletes how) {
       const auto is_so = [&](match::Operation operation) {
         return analysis::DeletesOn(operation, rule.document, rule.spec) == how;
@@ -378,8 +378,8 @@ class FactWriter {
     };
     const bool fails_closed =
         !analysis::SplitByFailurePolicy(rule, /*defaults_to_ignore=*/false).fail.empty();
-    return Map({{"synchronize", is_on("synchronize")},
-                {"existing", is_on("generateExisting")},
+    return Map({{"synchronize", Value::Bool(generates && synchronizes)},
+                {"existing", Value::Bool(generates && on_existing)},
                 {"deletesSometimes", deletes(analysis::Deletes::kSometimes)},
                 {"deletesNever", deletes(analysis::Deletes::kNever)},
                 {"clock", Value::Bool(generates && rule.ReadsClock())},

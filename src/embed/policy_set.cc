@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <deque>
+#include <ranges>
 #include <string>
 #include <vector>
 
@@ -173,13 +174,14 @@ Verdict PolicySet::Evaluate(const Request& request) const {
   options.facts.dry_run = request.dry_run;
   options.defaulting = request.defaulting;
   options.lists_all_exceptions = true;
-  std::vector<std::string> warnings;
+  std::vector<apiserver::Warning> warnings;
   options.warnings = &warnings;
   const auto result = engine::EvaluateManifest(snapshot, *object, *old_object, arena, options);
   if (!result.ok()) return Failed(result.error().message);
   Verdict verdict;
   Fill(result->answer, verdict);
-  verdict.warnings.insert(verdict.warnings.begin(), warnings.begin(), warnings.end());
+  verdict.warnings.insert_range(verdict.warnings.begin(),
+                                warnings | std::views::transform(&apiserver::Warning::text));
   verdict.mutated = result->changed;
   if (result->changed) verdict.object = json::ToString(result->object);
   return verdict;

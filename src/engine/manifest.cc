@@ -359,7 +359,7 @@ base::Result<ManifestResult> EvaluateOnce(const Snapshot& snapshot, const Value&
     match::AdmissionRequest stored = request;
     stored.object = out.answer.object;
     for (std::string& text : apiserver::ObjectWarnings(stored)) {
-      options.warnings->push_back(std::move(text));
+      options.warnings->push_back({std::move(text)});
     }
   }
   out.changed = out.answer.mutated;

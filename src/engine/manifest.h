@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 
+#include "apiserver/warning.h"
 #include "base/arena.h"
 #include "base/error.h"
 #include "doc/value.h"
@@ -78,7 +79,7 @@ struct ManifestOptions {
   bool defaulting = true;
   Limits limits;
   // Receives the warnings that a server sends while it completes the object. May be null.
-  std::vector<std::string>* warnings = nullptr;
+  std::vector<apiserver::Warning>* warnings = nullptr;
   policy::ExpressionObserver* observer = nullptr;
   policy::SilenceObserver* silences = nullptr;
   // Fields that a policy sets to their default value are left out of ManifestResult::object, unless

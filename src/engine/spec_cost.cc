@@ -11,6 +11,7 @@
 #include "base/work_meter.h"
 #include "doc/accessors.h"
 #include "doc/path.h"
+#include "model/expressions.h"
 #include "model/field_names.h"
 #include "policy/kyverno/cel/generating.h"
 #include "policy/kyverno/classic/marked_patch.h"
@@ -43,10 +44,10 @@ std::size_t MemoryOfCel(std::string_view text) {
   return kMemoryOfExpression + text.size() * kMemoryOfCelByte;
 }
 
-// Returns the extra memory for `text` if the field `key` holds a CEL expression or a glob, and
-// otherwise 0.
-std::size_t MemoryOfField(std::string_view key, std::string_view text) {
-  if (key == "expression" || key.ends_with("Expression")) return MemoryOfCel(text);
+// Returns the extra memory for `text` if its field holds a CEL expression or a glob, and otherwise
+// 0. `place` is the field's place for model::RoleOfPlace, and `key` is its name.
+std::size_t MemoryOfField(std::string_view place, std::string_view key, std::string_view text) {
+  if (model::RoleOfPlace(place)) return MemoryOfCel(text);
   if (key == "glob") return MemoryOfCel(text) + CountAnyOf(text, "*?[{,") * kMemoryOfWildcard;
   return 0;
 }
@@ -103,7 +104,10 @@ class SpecWalk {
       const std::string_view name = entry.key.as_string();
       PC_TRY(VisitString(name, {}, {}));
       doc::AppendStep(&path_, doc::PathStep(std::string(name)));
+      const std::size_t place_length = place_.size();
+      place_.append(place_.empty() ? "" : "/").append(name);
       PC_TRY(Visit(entry.value, name, key));
+      place_.resize(place_length);
       path_.resize(length);
     }
     return {};
@@ -124,7 +128,7 @@ class SpecWalk {
                                  std::string_view parent) {
     std::string restored;
     if (patch_ != nullptr) text = restored = patch_->Restore(text);
-    PC_TRY(Add(text.size() * kMemoryOfTextByte + MemoryOfField(key, text)));
+    PC_TRY(Add(text.size() * kMemoryOfTextByte + MemoryOfField(place_, key, text)));
     if (is_classic_) PC_TRY(Add(MemoryOfVariables(variables::ScanText(text).pieces)));
     if (is_in_template_) PC_TRY(Add(MemoryOfPlaceholders(text)));
     if (is_classic_ && patch_ == nullptr && key == model::field::kJsonPatch)
@@ -160,6 +164,7 @@ class SpecWalk {
   const bool is_classic_;
   const std::size_t memory_of_autogen_kinds_;
   std::string path_ = "spec";
+  std::string place_;  // the keys of `path_`, in the form that model::RoleOfPlace takes
   const MarkedPatch* patch_ = nullptr;  // the patch whose YAML is being visited, or null
   bool is_in_template_ = false;
 };

@@ -92,7 +92,8 @@ std::string AdviceToCheckList(const std::string& list, const policy::ResultRow& 
   std::string out = "check " + list + " too";
   if (is_in(model::field::kForeach)) return out + ", in another entry of `foreach`";
   if (is_in("pattern") || is_in(model::field::kAnyPattern)) return out + ", as `=(" + list + ")`";
-  if (is_in("validations") || is_in("cel")) return out + ", as `.?" + list + ".orValue([])`";
+  if (is_in(model::field::kValidations) || is_in("cel"))
+    return out + ", as `.?" + list + ".orValue([])`";
   return out;
 }
 

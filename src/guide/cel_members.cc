@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "cel/check/schema_types.h"
+#include "cel/syntax/access.h"
 #include "cel/syntax/ast.h"
+#include "cel/syntax/parser.h"
 #include "guide/cel_trees.h"
 #include "guide/members.h"
 
@@ -111,13 +113,10 @@ class CelWalk {
       return Either(node);
     }
     if (node.name == "optional.none") return Members::Nothing();
-    if (node.name == "_?._" || node.name == "_[_]" || node.name == "_[?_]") {
-      const Members of = Value(arguments[0].expr);
-      const Expr& key = ast_.node(arguments[1].expr);
-      if (key.kind == ExprKind::kConst && key.value.is_string()) {
-        return Member(of, key.value.as_string(), node.position);
-      }
-      Value(arguments[1].expr);
+    if (const auto access = cel::AccessOf(ast_, node)) {
+      const Members of = Value(access->owner);
+      if (access->key) return Member(of, *access->key, node.position);
+      Value(access->index);
       return of.Item();
     }
     for (const cel::Child& argument : arguments) Value(argument.expr);
@@ -202,7 +201,7 @@ std::vector<Members> MembersOfNodes(const cel::Ast& ast, const KnownVariables& v
 std::vector<UnknownMember> UnknownMembersOfCel(std::string_view source,
                                                const KnownVariables& variables, Members* result) {
   cel::Ast ast;
-  if (!ParseAnyCel(source, ast)) return {};
+  if (!cel::ParseWithAllMacros(source, ast)) return {};
   CelWalk walk(ast, variables);
   Members value = walk.Value(ast.root);
   if (result != nullptr) *result = std::move(value);

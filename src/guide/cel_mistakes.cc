@@ -6,6 +6,8 @@
 #include "base/join.h"
 #include "base/text.h"
 #include "cel/check/schema_types.h"
+#include "cel/syntax/access.h"
+#include "cel/syntax/parser.h"
 #include "go/text.h"
 #include "guide/cel_trees.h"
 #include "guide/signatures.h"
@@ -38,7 +40,7 @@ class QuantityComparisons {
     if (IsOrdering(node.name)) {
       if (!IsField(left) && !IsField(right) && !HasUnit(left) && !HasUnit(right)) return {};
       // A comparison with '0' is right as text too, because every other amount sorts after it.
-      if (TextOfNode(ast_, left) == "0" || TextOfNode(ast_, right) == "0") return {};
+      if (cel::TextOfNode(ast_, left) == "0" || cel::TextOfNode(ast_, right) == "0") return {};
       text = "quantities are compared as text here, so '16Gi' is less than '4Gi'";
     } else if (op == "==" || op == "!=") {
       if (!(IsField(left) && IsRewritten(right)) && !(IsField(right) && IsRewritten(left)))
@@ -60,14 +62,14 @@ class QuantityComparisons {
     return members_[id].Is(schema::NodeKind::kQuantity);
   }
   bool HasUnit(ExprId id) const {
-    const std::string_view text = TextOfNode(ast_, id).value_or("");
+    const std::string_view text = cel::TextOfNode(ast_, id).value_or("");
     return text.size() > 1 && base::IsDigit(text.front()) && !base::IsDigit(text.back()) &&
            schema::Quantity::IsValid(text);
   }
   // Returns true for a constant such as '0.5', which the API server would store with another
   // spelling.
   bool IsRewritten(ExprId id) const {
-    const std::string_view text = TextOfNode(ast_, id).value_or("");
+    const std::string_view text = cel::TextOfNode(ast_, id).value_or("");
     schema::Quantity quantity;
     return schema::Quantity::Parse(text, quantity) && quantity.ToString() != text;
   }
@@ -77,9 +79,9 @@ class QuantityComparisons {
     // The empty string is not a valid quantity. Zero replaces it, because both sort before all
     // other amounts.
     if (node.kind == ExprKind::kCall && node.name == "__orValueCompat__" &&
-        TextOfNode(ast_, ast_.children(node)[1].expr) == "")
+        cel::TextOfNode(ast_, ast_.children(node)[1].expr) == "")
       return "quantity(" + OneLineOf(ast_, ast_.children(node)[0].expr) + ".orValue('0'))";
-    const bool is_number = node.kind == ExprKind::kConst && !TextOfNode(ast_, id);
+    const bool is_number = node.kind == ExprKind::kConst && !cel::TextOfNode(ast_, id);
     const std::string source = OneLineOf(ast_, id);
     return "quantity(" + (is_number ? CelString(source) : source) + ")";
   }
@@ -137,7 +139,7 @@ base::Hint HelpForAtomicField(const cel::Ast& ast, ExprId id, const PatchPlace& 
   const auto parts = ast.children(value);
   std::vector<std::string> keys;
   for (std::size_t i = 0; value.kind == ExprKind::kMap && i < parts.size(); i += 2) {
-    const std::optional<std::string_view> key = TextOfNode(ast, parts[i].expr);
+    const std::optional<std::string_view> key = cel::TextOfNode(ast, parts[i].expr);
     if (!key || parts[i].optional) break;
     keys.push_back(AddOperation(field.pointer + "/" + doc::EscapePointerToken(*key),
                                 OneLineOf(ast, parts[i + 1].expr)));
@@ -156,7 +158,7 @@ void FindAtomicFields(const cel::Ast& ast, const Expr& literal, const PatchPlace
   const bool is_map = literal.kind == ExprKind::kMap;
   for (std::size_t i = is_map ? 1 : 0; i < parts.size(); i += is_map ? 2 : 1) {
     const std::string_view name =
-        is_map ? TextOfNode(ast, parts[i - 1].expr).value_or("") : parts[i].field;
+        is_map ? cel::TextOfNode(ast, parts[i - 1].expr).value_or("") : parts[i].field;
     if (name.empty()) continue;
     const PatchPlace field = at.Below(name);
     const Expr& value = ast.node(parts[i].expr);
@@ -201,14 +203,14 @@ std::string EscapedFrom(std::string_view text, std::size_t start) {
 std::optional<Mistake> UnescapedPath(const cel::Ast& ast, ExprId path, const Members& object) {
   const std::vector<ExprId> pieces = OperandsOf(ast, path, "_+_");
   // A computed piece of the path is taken for one step without a slash.
-  const auto text_of = [&](ExprId piece) { return TextOfNode(ast, piece).value_or("0"); };
+  const auto text_of = [&](ExprId piece) { return cel::TextOfNode(ast, piece).value_or("0"); };
   const std::string pointer = base::Join(pieces, "", text_of);
   std::size_t start = StartOfKey(pointer, object);
   if (pointer.find('/', start) == std::string::npos) return std::nullopt;
   std::vector<std::string> meant;
   for (const ExprId piece : pieces) {
-    meant.push_back(TextOfNode(ast, piece) ? CelString(EscapedFrom(text_of(piece), start))
-                                           : OneLineOf(ast, piece));
+    meant.push_back(cel::TextOfNode(ast, piece) ? CelString(EscapedFrom(text_of(piece), start))
+                                                : OneLineOf(ast, piece));
     start -= std::min(start, text_of(piece).size());
   }
   return Mistake{"a `/` in a key of a JSON Patch path must be written `~1`",
@@ -293,7 +295,7 @@ std::string ValueInMessage(std::string_view hole, const cel::Ast& validation) {
 
 std::vector<Mistake> QuantitiesAsText(std::string_view source, const KnownVariables& variables) {
   cel::Ast ast;
-  if (!ParseAnyCel(source, ast)) return {};
+  if (!cel::ParseWithAllMacros(source, ast)) return {};
   const QuantityComparisons comparisons(ast, variables);
   std::vector<Mistake> out;
   for (ExprId id = 1; id < ast.size(); ++id) {
@@ -306,7 +308,7 @@ std::vector<Mistake> AtomicFields(std::string_view source, const KnownVariables&
                                   bool is_kyverno) {
   constexpr std::string_view kObject = "Object";
   cel::Ast ast;
-  if (!ParseAnyCel(source, ast)) return {};
+  if (!cel::ParseWithAllMacros(source, ast)) return {};
   std::vector<Mistake> out;
   for (ExprId id = 1; id < ast.size(); ++id) {
     const Expr& node = ast.node(id);
@@ -333,7 +335,7 @@ std::vector<Mistake> AtomicFields(std::string_view source, const KnownVariables&
 
 std::vector<Mistake> UnescapedPatchPaths(std::string_view source, const KnownVariables& variables) {
   cel::Ast ast;
-  if (!ParseAnyCel(source, ast)) return {};
+  if (!cel::ParseWithAllMacros(source, ast)) return {};
   std::vector<Mistake> out;
   for (ExprId id = 1; id < ast.size(); ++id) {
     const Expr& node = ast.node(id);
@@ -356,7 +358,7 @@ std::optional<std::string> EscapedPointer(std::string_view pointer, const Member
 std::string MessageExpressionFor(std::string_view message, std::span<const std::string> holes,
                                  std::string_view validation) {
   cel::Ast ast;
-  if (!ParseAnyCel(validation, ast)) ast = cel::Ast();
+  if (!cel::ParseWithAllMacros(validation, ast)) ast = cel::Ast();
   std::vector<std::string> pieces;
   message = go::TrimSpace(message);
   for (const std::string& hole : holes) {

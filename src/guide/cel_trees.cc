@@ -20,37 +20,6 @@ std::string WithoutLineBreaks(std::string_view text) {
 
 }  // namespace
 
-bool ParseAnyCel(std::string_view source, cel::Ast& ast) {
-  return cel::ParseAny(source, ast, cel::Macros::kKyverno);
-}
-
-std::optional<std::string_view> TextOfNode(const cel::Ast& ast, cel::ExprId id) {
-  const cel::Expr& node = ast.node(id);
-  if (node.kind != cel::ExprKind::kConst || !node.value.is_string()) return std::nullopt;
-  return node.value.as_string();
-}
-
-std::string PathOfNode(const cel::Ast& ast, cel::ExprId id) {
-  const cel::Expr& node = ast.node(id);
-  if (node.kind == cel::ExprKind::kIdent) return std::string(node.name);
-  std::string parent;
-  std::string_view name = node.name;
-  if (node.kind == cel::ExprKind::kSelect) {
-    parent = PathOfNode(ast, node.target);
-  } else if (node.kind == cel::ExprKind::kCall && node.name == "_?._") {
-    parent = PathOfNode(ast, ast.children(node)[0].expr);
-    name = TextOfNode(ast, ast.children(node)[1].expr).value_or("");
-  }
-  return parent.empty() ? parent : parent + "." + std::string(name);
-}
-
-cel::ExprId FindPath(const cel::Ast& ast, std::string_view path) {
-  for (cel::ExprId id = 1; id < ast.size(); ++id) {
-    if (PathOfNode(ast, id) == path) return id;
-  }
-  return cel::kNoExpr;
-}
-
 std::vector<cel::ExprId> OperandsOf(const cel::Ast& ast, cel::ExprId id, std::string_view name) {
   const cel::Expr& node = ast.node(id);
   if (node.kind != cel::ExprKind::kCall || node.name != name) return {id};
@@ -89,7 +58,7 @@ std::string Corrected(const cel::Ast& ast, cel::ExprId id, const std::string& te
   const std::string whole =
       WithoutLineBreaks(ast.source.substr(0, node.begin) + text + ast.source.substr(node.end));
   cel::Ast again;
-  return whole.size() <= kLongest && ParseAnyCel(whole, again) ? whole : text;
+  return whole.size() <= kLongest && cel::ParseWithAllMacros(whole, again) ? whole : text;
 }
 
 std::string OneLineOf(const cel::Ast& ast, cel::ExprId id) {

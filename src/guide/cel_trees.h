@@ -1,10 +1,11 @@
 #ifndef PORTCULLIS_GUIDE_CEL_TREES_H_
 #define PORTCULLIS_GUIDE_CEL_TREES_H_
 
-// Helpers that read and rewrite CEL syntax trees for the hints. They are pure and thread-safe.
+// Helpers that read and rewrite CEL syntax trees for the hints. No verdict may depend on them;
+// cel/syntax/access.h has the helpers for that. They are pure and thread-safe.
 
 #include <cstddef>
-#include <optional>
+
 #include <span>
 #include <string>
 #include <string_view>
@@ -13,18 +14,6 @@
 #include "cel/syntax/ast.h"
 
 namespace portcullis::guide {
-
-// Parses a CEL expression with the macros of all environments enabled.
-bool ParseAnyCel(std::string_view source, cel::Ast& ast);
-
-// Returns a path such as "object.metadata.name" if the node is a chain of plain or optional
-// selections on a variable. Otherwise it returns an empty string.
-std::string PathOfNode(const cel::Ast& ast, cel::ExprId id);
-// Returns the first node whose PathOfNode is `path`, or kNoExpr.
-cel::ExprId FindPath(const cel::Ast& ast, std::string_view path);
-
-// Returns the text of a string constant, or nothing for any other node.
-std::optional<std::string_view> TextOfNode(const cel::Ast& ast, cel::ExprId id);
 
 // Returns the operands of a chain of one operator, such as the `_+_` of `a + b + c`. Any other node
 // is its own only operand.

@@ -9,6 +9,7 @@
 #include "base/join.h"
 #include "base/text.h"
 #include "cel/check/checker.h"
+#include "cel/syntax/access.h"
 #include "cel/syntax/ast.h"
 #include "cel/syntax/parser.h"
 #include "guide/hyphenated_keys.h"
@@ -338,7 +339,7 @@ class CheckHelp {
                base::Edit("text.contains('a')");
       return sides + ": `in` needs a list of the same type, or a map with keys of that type";
     }
-    if (call.name == "_[_]") {
+    if (cel::AccessOf(checked_.ast, call).value_or(cel::Access()).is_required_index()) {
       return "a list is indexed by an integer, a map by its key: " + sides;
     }
     // A number in quotes, or quotes that are missing.

@@ -6,7 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include "cel/syntax/access.h"
 #include "cel/syntax/ast.h"
+#include "cel/syntax/parser.h"
 #include "guide/cel_mistakes.h"
 #include "guide/cel_trees.h"
 #include "guide/error_help.h"
@@ -52,7 +54,7 @@ std::string_view LastStep(std::string_view path) {
 // be null when the expression reads both, unless the request deletes.
 base::Hint HelpForNullObject(const cel::Ast& ast, std::string_view key) {
   const auto reads = [&](std::string_view object) {
-    return FindPath(ast, std::string(object) + "." + std::string(key)) != cel::kNoExpr;
+    return cel::FindPath(ast, std::string(object) + "." + std::string(key)) != cel::kNoExpr;
   };
   if (!reads("oldObject") && (key != "metadata" || !reads("object"))) return {};
   if (!reads("oldObject"))
@@ -60,17 +62,15 @@ base::Hint HelpForNullObject(const cel::Ast& ast, std::string_view key) {
            base::Edit("request.operation == 'DELETE' || (...)");
   // An expression that reads only `oldObject` may be meant for DELETE too.
   return "`oldObject` is null on CREATE: write " +
-         base::Edit(FindPath(ast, "object") == cel::kNoExpr
+         base::Edit(cel::FindPath(ast, "object") == cel::kNoExpr
                         ? "request.operation == 'CREATE' || (...)"
                         : "request.operation != 'UPDATE' || (...)");
 }
 
 // Returns the `a` of `a.b` or `a[b]`, or kNoExpr for any other node.
 cel::ExprId ContainerOfRead(const cel::Ast& ast, cel::ExprId id) {
-  const cel::Expr& node = ast.node(id);
-  if (node.kind == cel::ExprKind::kSelect) return node.target;
-  const bool is_index = node.kind == cel::ExprKind::kCall && node.name == "_[_]";
-  return is_index ? ast.children(node)[0].expr : cel::kNoExpr;
+  const auto access = cel::AccessOf(ast, ast.node(id));
+  return access && !access->is_optional ? access->owner : cel::kNoExpr;
 }
 
 // Returns the variable at the start of a chain of selections and indexes, or an empty string.
@@ -83,10 +83,8 @@ std::string_view RootVariableOf(const cel::Ast& ast, cel::ExprId id) {
 
 // Returns true if the node is `a.KEY` or `a['KEY']`.
 bool ReadsKey(const cel::Ast& ast, cel::ExprId id, std::string_view key) {
-  const cel::Expr& node = ast.node(id);
-  if (node.kind == cel::ExprKind::kSelect) return node.name == key;
-  return ContainerOfRead(ast, id) != cel::kNoExpr &&
-         TextOfNode(ast, ast.children(node)[1].expr) == key;
+  const auto access = cel::AccessOf(ast, ast.node(id));
+  return access && !access->is_optional && access->key == key;
 }
 
 // The macro `has(a.b)` leaves its argument in the tree unused, and adds the test as the next node.
@@ -98,7 +96,7 @@ bool IsArgumentOfHas(const cel::Ast& ast, cel::ExprId id) {
 // Returns true if the chain of reads that ends at this node has an optional step, as `a.?b.c` has.
 bool HasOptionalStep(const cel::Ast& ast, cel::ExprId id) {
   for (; id != cel::kNoExpr; id = ContainerOfRead(ast, id)) {
-    if (ast.node(id).name == "_?._" || ast.node(id).name == "_[?_]") return true;
+    if (cel::AccessOf(ast, ast.node(id)).value_or(cel::Access()).is_optional) return true;
   }
   return false;
 }
@@ -138,9 +136,8 @@ base::Hint HelpForAbsentField(const cel::Ast& ast, cel::ExprId absent) {
   bool is_read_as_optional = false;
   // The parser adds a node after its operands.
   for (cel::ExprId id = absent + 1; id < ast.size(); ++id) {
-    const cel::Expr& node = ast.node(id);
-    if (node.name == "_?._" || node.name == "_[?_]")
-      is_read_as_optional = is_read_as_optional || ast.children(node)[0].expr == last;
+    if (const auto access = cel::AccessOf(ast, ast.node(id)); access && access->is_optional)
+      is_read_as_optional = is_read_as_optional || access->owner == last;
     if (ContainerOfRead(ast, id) != last || IsArgumentOfHas(ast, id)) continue;
     last = id;
     ++steps_after_absent;
@@ -234,7 +231,7 @@ std::string HelpForTypes(const cel::Ast& ast, std::string_view path, std::string
 bool MayHaveReadAbsentKey(std::string_view error, std::string_view source) {
   const std::optional<std::string_view> key = KeyOfCelError(error);
   cel::Ast ast;
-  return key && ParseAnyCel(source, ast) && FindReadOfKey(ast, *key) != cel::kNoExpr;
+  return key && cel::ParseWithAllMacros(source, ast) && FindReadOfKey(ast, *key) != cel::kNoExpr;
 }
 
 base::Hint HelpForEvaluation(std::string_view error, std::string_view source, std::string_view path,
@@ -243,7 +240,7 @@ base::Hint HelpForEvaluation(std::string_view error, std::string_view source, st
   const bool is_overload = error.find("no such overload") != std::string_view::npos;
   if (key || is_overload) {
     cel::Ast ast;
-    if (!ParseAnyCel(source, ast)) return {};
+    if (!cel::ParseWithAllMacros(source, ast)) return {};
     if (is_overload) return HelpForTypes(ast, path, value);
     return HelpForKey(ast, *key, has_null_params);
   }

@@ -6,6 +6,8 @@
 
 #include "base/join.h"
 #include "cel/check/schema_types.h"
+#include "cel/syntax/access.h"
+#include "cel/syntax/parser.h"
 #include "guide/cel_trees.h"
 
 namespace portcullis::guide {
@@ -39,7 +41,8 @@ class TypedForm {
       return OneLineOf(ast_, id);
     std::vector<std::string> fields;
     for (std::size_t i = 0; i + 1 < parts.size(); i += 2) {
-      const std::string name = cel::EscapeProperty(TextOfNode(ast_, parts[i].expr).value_or(""));
+      const std::string name =
+          cel::EscapeProperty(cel::TextOfNode(ast_, parts[i].expr).value_or(""));
       if (name.empty()) return OneLineOf(ast_, id);
       fields.push_back((parts[i].optional ? "?" : "") + name + ": " +
                        Of(parts[i + 1].expr, type + "." + name));
@@ -101,7 +104,7 @@ bool IsMergedList(std::string_view type, Members at, bool merges_atomics) {
 std::vector<Mistake> UntypedListItems(std::string_view source, const Members* object,
                                       bool merges_atomics) {
   cel::Ast ast;
-  if (!ParseAnyCel(source, ast)) return {};
+  if (!cel::ParseWithAllMacros(source, ast)) return {};
   std::vector<Mistake> out;
   for (cel::ExprId id = 1; id < ast.size(); ++id) {
     const cel::Expr& node = ast.node(id);

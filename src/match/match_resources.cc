@@ -6,6 +6,7 @@
 #include "base/arena.h"
 #include "base/hash.h"
 #include "go/text.h"
+#include "model/cel_spec.h"
 #include "schema/schema.h"
 
 namespace portcullis::match {
@@ -240,11 +241,9 @@ Mismatch DescribeExclusion(const std::vector<Rule>& rules, bool equivalent,
   return {Mismatch::About::kRequest, "excludeResourceRules[" + std::to_string(i) + "] matches"};
 }
 
-std::vector<Rule> ReadRules(const doc::Value& value, std::string_view field) {
+std::vector<Rule> ReadRules(std::span<const doc::Value> list) {
   std::vector<Rule> out;
-  const doc::Value* list = value.Find(field);
-  if (list == nullptr || !list->is_list()) return out;
-  for (const doc::Value& item : list->as_list()) out.push_back(Rule::FromValue(item));
+  for (const doc::Value& item : list) out.push_back(Rule::FromValue(item));
   return out;
 }
 
@@ -271,11 +270,11 @@ std::vector<const schema::Kind*> EquivalentKinds(const schema::TypeTable& types,
 
 MatchResources MatchResources::FromValue(const doc::Value& value) {
   MatchResources out;
-  out.rules = ReadRules(value, "resourceRules");
-  out.exclude_rules = ReadRules(value, "excludeResourceRules");
+  out.rules = ReadRules(model::Constraints(value).rules());
+  out.exclude_rules = ReadRules(model::Constraints(value).excluded_rules());
   out.namespace_selector = ReadSelector(value, "namespaceSelector");
   out.object_selector = ReadSelector(value, "objectSelector");
-  out.equivalent = value.StringAt("matchPolicy") != "Exact";
+  out.equivalent = !model::Constraints(value).is_exact();
   return out;
 }
 

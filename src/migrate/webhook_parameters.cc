@@ -7,6 +7,7 @@
 
 #include "background/cluster/objects.h"
 #include "migrate/differences.h"
+#include "model/cel_spec.h"
 
 namespace portcullis::migrate {
 namespace {
@@ -18,14 +19,15 @@ Value ParamKindOfBinding(const Value& binding, const Survey& survey) {
     return std::string(other.StringAt("kind")) + "Binding" == binding.StringAt("kind") &&
            NameOf(other) == MapAt(binding, "spec").StringAt("policyName");
   });
-  return bound == survey.documents.end() ? Value::EmptyMap() : MapAt(*bound, {"spec", "paramKind"});
+  return bound == survey.documents.end() ? Value::EmptyMap()
+                                         : model::CelSpec::Of(*bound).param_kind();
 }
 
 }  // namespace
 
 base::Result<void> FindWebhookParameters(const Survey& survey, Findings& findings) {
   for (const Value& binding : survey.documents) {
-    const Value reference = MapAt(binding, {"spec", "paramRef"});
+    const Value reference = model::CelSpec::Of(binding).param_ref();
     background::ObjectRef parameter{nullptr, {}, std::string(reference.StringAt("name"))};
     if (parameter.name.empty()) continue;
     const std::string_view kind = ParamKindOfBinding(binding, survey).StringAt("kind");

@@ -11,6 +11,7 @@
 #include "analysis/random_values.h"
 #include "analysis/requests.h"
 #include "doc/accessors.h"
+#include "model/cel_spec.h"
 #include "model/policy.h"
 
 namespace portcullis::mistakes {
@@ -22,8 +23,8 @@ bool IsClassicRule(const analysis::Rule& rule) {
 
 bool IsSynchronizedRule(const analysis::Rule& rule) {
   if (rule.type != analysis::Type::kGenerate) return false;
-  return IsClassicRule(rule) ? doc::BoolAt(rule.spec, {"generate", "synchronize"})
-                             : doc::BoolAt(rule.spec, {"evaluation", "synchronize", "enabled"});
+  return IsClassicRule(rule) ? model::DecodeRule(rule.spec).generate.synchronizes
+                             : model::CelSpec(rule.spec).synchronizes();
 }
 
 // Returns the rule's path, such as "spec.rules[2]", or "spec" for a CEL policy.
@@ -81,10 +82,8 @@ Unrecorded AdmittedUnrecordedRequests(const analysis::Rule& rule, FailureFlags f
     return fail.empty() ? Unrecorded::kAll : Unrecorded::kSome;
   }
   const doc::Value spec = doc::MapAt(rule.document, "spec");
-  const bool runs_for_requests =
-      IsClassicRule(rule)
-          ? doc::BoolAt(spec, "admission", true)
-          : doc::BoolAt(doc::MapAt(spec, {"evaluation", "admission"}), "enabled", true);
+  const bool runs_for_requests = IsClassicRule(rule) ? model::DecodeSettings(spec).on_admission
+                                                     : model::CelSpec(spec).on_admission();
   const bool ignores = flags.ignores_failures || model::DecodeSettings(spec).ignores_errors;
   return runs_for_requests && ignores ? Unrecorded::kAll : Unrecorded::kNone;
 }
@@ -92,7 +91,7 @@ Unrecorded AdmittedUnrecordedRequests(const analysis::Rule& rule, FailureFlags f
 bool GeneratesOrMutatesExisting(const analysis::Rule& rule) {
   if (rule.type == analysis::Type::kGenerate) return true;
   return IsClassicRule(rule) ? rule.type == analysis::Type::kMutateExisting
-                             : doc::BoolAt(rule.spec, {"evaluation", "mutateExisting", "enabled"});
+                             : model::CelSpec(rule.spec).mutates_existing();
 }
 
 }  // namespace

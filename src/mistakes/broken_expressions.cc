@@ -15,6 +15,7 @@
 #include "doc/path.h"
 #include "guide/hyphenated_keys.h"
 #include "jmespath/jmespath.h"
+#include "model/expressions.h"
 #include "model/field_names.h"
 #include "policy/kyverno/classic/policy_checks.h"
 #include "variables/scan.h"
@@ -148,7 +149,7 @@ class BrokenExpressionFinder {
   }
 
   void CheckText(std::string_view text, std::string_view field, const std::string& path) {
-    if (field == "expression" || field.ends_with("Expression")) {
+    if (model::RoleAt(path)) {
       cel::Ast ast;
       cel::Issues issues;
       if (!cel::Parse(text, cel::KyvernoBase()->options.parser, ast, issues))

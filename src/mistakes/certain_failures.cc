@@ -14,11 +14,13 @@
 
 #include "absl/functional/function_ref.h"
 #include "base/arena.h"
+#include "cel/syntax/access.h"
+#include "cel/syntax/parser.h"
 #include "doc/accessors.h"
-#include "guide/cel_trees.h"
 #include "json/json.h"
 #include "match/match_resources.h"
 #include "mistakes/matched_objects.h"
+#include "model/cel_spec.h"
 #include "model/policy.h"
 #include "patch/merge_parts.h"
 #include "policy/common/field_errors.h"
@@ -100,7 +102,7 @@ std::string WhyNeverMerged(const cel::Ast& ast, cel::ExprId id, const TypedField
   // If a name is repeated, only its last value counts.
   std::map<std::string_view, cel::ExprId> members;
   for (std::size_t i = 0; i < parts.size(); i += is_map ? 2 : 1) {
-    const auto name = is_map ? guide::TextOfNode(ast, parts[i].expr) : parts[i].field;
+    const auto name = is_map ? cel::TextOfNode(ast, parts[i].expr) : parts[i].field;
     if (!name) continue;
     members[*name] = parts[i].optional ? cel::kNoExpr : parts[is_map ? i + 1 : i].expr;
   }
@@ -129,7 +131,7 @@ class FailingReads {
   FailingReads(const doc::Value& owner, const schema::Schema& object, bool only_creates)
       : object_{TypeRef::Of(object.origin == schema::Origin::kBuiltin ? &object : nullptr)},
         only_creates_(only_creates) {
-    for (const doc::Value& variable : doc::Items(owner, "variables")) {
+    for (const doc::Value& variable : model::CelSpec(owner).variables()) {
       Known known = Of(variable.StringAt("expression"));
       variables_[std::string(variable.StringAt("name"))] = std::move(known);
     }
@@ -149,7 +151,7 @@ class FailingReads {
 
   Known Of(std::string_view source) const {
     cel::Ast ast;
-    return guide::ParseAnyCel(source, ast) ? Of(ast, ast.root) : Known();
+    return cel::ParseWithAllMacros(source, ast) ? Of(ast, ast.root) : Known();
   }
 
  private:
@@ -190,8 +192,8 @@ class FailingReads {
   std::string FailureOfCall(const cel::Ast& ast, const cel::Expr& node) const {
     // These functions fail whenever one of their operands does.
     constexpr std::string_view kStrict[] = {
-        "_==_", "_!=_", "_<_",  "_<=_", "_>_",      "_>=_",     "!_",         "_+_",     "_-_",
-        "@in",  "_[_]", "size", "int",  "contains", "endsWith", "startsWith", "matches", "string"};
+        "_==_", "_!=_", "_<_", "_<=_",     "_>_",      "_>=_",       "!_",      "_+_",   "_-_",
+        "@in",  "size", "int", "contains", "endsWith", "startsWith", "matches", "string"};
     std::vector<std::string> failures;
     for (const cel::Child& part : ast.children(node))
       failures.push_back(Of(ast, part.expr).failure);
@@ -201,9 +203,10 @@ class FailingReads {
     }
     if (IsChoice(node) || node.name == "_&&_" || node.name == "_||_")
       return std::ranges::count(failures, std::string()) == 0 ? failures.front() : "";
-    if (std::ranges::count(kStrict, node.name) == 0) return {};
     // An index into an absent optional value is not evaluated.
-    if (node.name == "_[_]") return failures.front();
+    if (cel::AccessOf(ast, node).value_or(cel::Access()).is_required_index())
+      return failures.front();
+    if (std::ranges::count(kStrict, node.name) == 0) return {};
     if (node.target != cel::kNoExpr) failures.push_back(Of(ast, node.target).failure);
     std::erase(failures, std::string());
     return failures.empty() ? "" : failures.front();
@@ -250,16 +253,17 @@ base::ErrorList FailuresOfMutations(const doc::Value& spec, const schema::Schema
                                     const FailingReads* reads) {
   const TypedField root{TypeRef::Of(&object),
                         {},
-                        !doc::BoolAt(spec, {"evaluation", "useServerSideApply"}),
+                        !model::CelSpec(spec).replaces_atomics(),
                         object.origin != schema::Origin::kBuiltin};
   base::ErrorList out;
-  const auto mutations = doc::Items(spec, "mutations");
+  const auto mutations = model::CelSpec(spec).mutations();
   for (std::size_t i = 0; i < mutations.size(); ++i) {
-    const bool is_merged = mutations[i].StringAt("patchType") == "ApplyConfiguration";
-    const std::string body = is_merged ? "applyConfiguration" : "jsonPatch";
-    const std::string_view source = doc::MapAt(mutations[i], body).StringAt("expression");
+    const auto mutation = model::Mutation::Of(mutations[i]);
+    const bool is_merged = !mutation.is_json_patch;
+    const std::string body(mutation.body_name);
+    const std::string_view source = mutation.expression;
     std::string why;
-    if (cel::Ast ast; is_merged && guide::ParseAnyCel(source, ast))
+    if (cel::Ast ast; is_merged && cel::ParseWithAllMacros(source, ast))
       why = WhyNeverMerged(ast, ast.root, root, false);
     if (why.empty() && reads != nullptr) why = reads->Of(source).failure;
     if (!why.empty()) {
@@ -272,26 +276,24 @@ base::ErrorList FailuresOfMutations(const doc::Value& spec, const schema::Schema
   return out;
 }
 
-bool DeniesOnError(const doc::Value& spec, policy::Verb verb) {
-  if (spec.StringAt("failurePolicy") == "Ignore" || !IsAboutRequests(spec) ||
-      !policy::kyverno::IsEnabled(doc::MapAt(spec, "evaluation"), "admission"))
-    return false;
-  const auto actions = doc::StringViewsAt(spec, "validationActions");
+bool DeniesOnError(const doc::Value& policy, policy::Verb verb) {
+  const auto spec = model::CelSpec::Of(policy);
+  if (spec.ignores_errors() || !IsAboutRequests(policy) || !spec.on_admission()) return false;
   return verb == policy::Verb::kMutate ||
          ((verb == policy::Verb::kValidate || verb == policy::Verb::kVerifyImages) &&
-          (actions.empty() || std::ranges::count(actions, "Deny") != 0));
+          spec.actions().deny);
 }
 
 base::ErrorList FailuresOfCelPolicy(const doc::Value& spec, policy::Verb verb,
                                     const schema::TypeTable& types) {
-  if (!DeniesOnError(spec, verb)) return {};
+  const model::CelSpec decoded(spec);
   std::uint8_t operations = 0;
   for (const match::Rule& rule :
-       match::MatchResources::FromValue(doc::MapAt(spec, "matchConstraints")).rules)
+       match::MatchResources::FromValue(decoded.constraints().written()).rules)
     operations |= rule.operations;
   // A deletion is never mutated, and its images are not verified.
   if (verb != policy::Verb::kValidate && operations == BitOf(match::Operation::kDelete)) return {};
-  const auto conditions = doc::Items(spec, "matchConditions");
+  const auto conditions = decoded.match_conditions();
   return FailuresOfAllKinds(
       KindsOfConstraints(spec, types), types, [&](const schema::Schema& object) {
         const FailingReads reads(spec, object, operations == BitOf(match::Operation::kCreate));
@@ -301,7 +303,7 @@ base::ErrorList FailuresOfCelPolicy(const doc::Value& spec, policy::Verb verb,
         if (verb == policy::Verb::kMutate)
           return FailuresOfMutations(spec, object, conditions.empty() ? &reads : nullptr);
         if (!conditions.empty()) return base::ErrorList();
-        return reads.OfItems(doc::Items(spec, "validations"), "spec.validations");
+        return reads.OfItems(decoded.validations(), "spec.validations");
       });
 }
 
@@ -374,7 +376,7 @@ base::ErrorList FailuresOfClassicRule(const model::Rule& rule, const std::string
         const model::Field& cel = rule.validate.cel;
         if (rule.validate.form == model::Check::Form::kCel && !rule.preconditions &&
             doc::Items(rule.written, "celPreconditions").empty() &&
-            doc::Member(cel.value, "paramKind") == nullptr) {
+            model::CelSpec(cel.value).param_kind().is_null()) {
           return FailingReads(cel.value, object, only_creates)
               .OfItems(doc::Items(cel.value, "expressions"),
                        policy::Child(path, cel.path) + ".expressions");
@@ -398,9 +400,9 @@ base::ErrorList FailuresOfClassicRule(const model::Rule& rule, const std::string
 base::ErrorList FailuresOfClassicPolicy(const doc::Value& spec, const schema::TypeTable& types) {
   const model::Policy decoded = model::DecodePolicy(spec);
   const model::Settings& settings = decoded.settings;
-  if (settings.ignores_errors || !doc::BoolAt(spec, "admission", true) ||
+  if (settings.ignores_errors || !settings.on_admission ||
       (spec.StringAt("applyRules") == "One" && decoded.rules.size() > 1) ||
-      !doc::Items(doc::MapAt(spec, "webhookConfiguration"), "matchConditions").empty())
+      !settings.request_conditions.items().empty())
     return {};
   base::ErrorList out;
   std::map<std::string, bool> is_denied;  // by the `match` and `exclude` of a rule
@@ -433,8 +435,9 @@ base::ErrorList FindCertainFailures(const doc::Value& policy, const schema::Type
   const policy::PolicyKind* type = policy::FindPolicyKind(policy.StringAt("kind"));
   const doc::Value spec = doc::MapAt(policy, "spec");
   if (type == nullptr || type->family == policy::Family::kNative) return {};
-  return type->has_rules ? FailuresOfClassicPolicy(spec, types)
-                         : FailuresOfCelPolicy(spec, type->verb, types);
+  if (type->has_rules) return FailuresOfClassicPolicy(spec, types);
+  if (!DeniesOnError(policy, type->verb)) return {};
+  return FailuresOfCelPolicy(spec, type->verb, types);
 }
 
 }  // namespace portcullis::mistakes

@@ -5,7 +5,8 @@
 #include <span>
 #include <string>
 
-#include "guide/cel_trees.h"
+#include "cel/syntax/access.h"
+#include "cel/syntax/parser.h"
 #include "jmespath/syntax.h"
 #include "variables/scan.h"
 
@@ -42,13 +43,14 @@ bool MaySplitSchedule(const analysis::Rule& rule) {
 
 bool CelReadsFifthItem(std::string_view expression) {
   cel::Ast ast;
-  if (!guide::ParseAnyCel(expression, ast)) return false;
+  if (!cel::ParseWithAllMacros(expression, ast)) return false;
   for (cel::ExprId id = 1; id < ast.size(); ++id) {
     const cel::Expr& node = ast.node(id);
     if (node.kind != cel::ExprKind::kCall) continue;
     if (node.name == "last") return true;
-    if (node.name != "_[_]" && node.name != "_[?_]") continue;
-    const doc::Value& index = ast.node(ast.children(node).back().expr).value;
+    const auto access = cel::AccessOf(ast, node);
+    if (!access || !access->is_index()) continue;
+    const doc::Value& index = ast.node(access->index).value;
     if (index.is_int() && index.as_int() == kWeekdayIndex) return true;
   }
   return false;

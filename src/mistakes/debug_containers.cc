@@ -7,9 +7,11 @@
 #include "analysis/analysis.h"
 #include "autogen/debugging.h"
 #include "autogen/generate.h"
+#include "cel/syntax/access.h"
+#include "cel/syntax/parser.h"
 #include "doc/accessors.h"
-#include "guide/cel_trees.h"
 #include "mistakes/matched_objects.h"
+#include "model/expressions.h"
 #include "policy/common/kinds.h"
 #include "webhooks/needs.h"
 
@@ -23,19 +25,19 @@ bool MatchesPods(const Value& spec, Operation operation, std::string_view subres
   return MatchesRequest(spec, operation, {"", "v1", "pods"}, subresource);
 }
 
-bool SelectsEphemeralImages(const Value& entry) {
+bool SelectsEphemeralImages(const model::Expression& expression) {
+  if (expression.role != model::Role::kVariable && expression.role != model::Role::kValidation)
+    return false;
   cel::Ast ast;
-  return guide::ParseAnyCel(entry.StringAt("expression"), ast) &&
-         guide::FindPath(ast, "images.ephemeralContainers") != cel::kNoExpr;
+  return cel::ParseWithAllMacros(expression.source, ast) &&
+         cel::FindPath(ast, "images.ephemeralContainers") != cel::kNoExpr;
 }
 
 bool ChecksEphemeralContainers(const analysis::Rule& rule) {
   // `rule.reads` counts any use of `images` as a read of all lists of containers. So for an image
   // policy, look at the expressions instead.
-  if (rule.type == analysis::Type::kVerifyImages) {
-    return std::ranges::any_of(doc::Items(rule.spec, "variables"), SelectsEphemeralImages) ||
-           std::ranges::any_of(doc::Items(rule.spec, "validations"), SelectsEphemeralImages);
-  }
+  if (rule.type == analysis::Type::kVerifyImages)
+    return std::ranges::any_of(model::ExpressionsOf(rule.spec), SelectsEphemeralImages);
   return (rule.type == analysis::Type::kValidate || rule.type == analysis::Type::kMutate) &&
          rule.reads.contains("object/spec/ephemeralContainers");
 }

@@ -19,7 +19,9 @@
 #include "mistakes/replaced_false.h"
 #include "mistakes/undefined_names.h"
 #include "mistakes/unknown_members.h"
+#include "model/cel_spec.h"
 #include "model/exception.h"
+#include "model/expressions.h"
 #include "policy/common/field_errors.h"
 
 namespace portcullis::mistakes {
@@ -63,7 +65,7 @@ class CelExceptionCheck {
     base::Arena arena;
     for (const Value& policy : policies_) {
       const Value spec = doc::MapAt(policy, "spec");
-      const Members object = IsAboutRequests(spec) ? ObjectOfConstraints(spec, types) : Members();
+      const Members object = IsAboutRequests(policy) ? ObjectOfConstraints(spec, types) : Members();
       matched_ = Members::Either(matched_, object);
       AddVariablesOf(spec, object);
       const autogen::Generated generated = autogen::Generate(policy, arena);
@@ -78,17 +80,10 @@ class CelExceptionCheck {
 
   base::ErrorList Run() {
     const Value spec = doc::MapAt(exception_.root, "spec");
-    for (const char* list : {"matchConditions", "validations"}) {
-      const std::span<const Value> items = doc::Items(spec, list);
-      for (std::size_t i = 0; i < items.size(); ++i) {
-        const std::string path = policy::Index(policy::Child("spec", list), i);
-        for (const char* field : {"expression", "messageExpression"}) {
-          const std::string_view text = items[i].StringAt(field);
-          if (text.empty()) continue;
-          CheckFields(text, policy::Child(path, field));
-          reads_pod_metadata_ = reads_pod_metadata_ || DependsOnPodMetadata(text);
-        }
-      }
+    for (const model::Expression& one : model::ExpressionsOf(spec)) {
+      if (one.source.empty()) continue;
+      CheckFields(one.source, one.path);
+      reads_pod_metadata_ = reads_pod_metadata_ || DependsOnPodMetadata(one.source);
     }
     // Only an annotation that can take effect is checked here. The loader warns of one that is
     // unusable with every policy.
@@ -99,7 +94,7 @@ class CelExceptionCheck {
  private:
   void AddVariablesOf(const Value& spec, const Members& object) {
     guide::KnownVariables own = VariablesOfRequest(object, types_);
-    for (const Value& variable : doc::Items(spec, "variables")) {
+    for (const Value& variable : model::CelSpec(spec).variables()) {
       const std::string name = "variables." + std::string(variable.StringAt("name"));
       Members value;
       guide::UnknownMembersOfCel(variable.StringAt("expression"), own, &value);

@@ -5,6 +5,8 @@
 
 #include "cel/check/env.h"
 #include "cel/kyverno/libraries.h"
+#include "cel/syntax/access.h"
+#include "cel/syntax/parser.h"
 #include "guide/cel_trees.h"
 
 namespace portcullis::mistakes {
@@ -33,7 +35,7 @@ std::vector<guide::Mistake> MisplacedStrings(std::string_view source,
                                              const guide::KnownVariables& variables,
                                              bool is_namespaced) {
   cel::Ast ast;
-  if (!guide::ParseAnyCel(source, ast)) return {};
+  if (!cel::ParseWithAllMacros(source, ast)) return {};
   // Any kind of policy will do here, because all declare the same `resource` functions.
   const auto env = cel::KyvernoEnvironment(cel::KyvernoPolicyKind::kValidating, is_namespaced);
   const std::vector<guide::Members> members = guide::MembersOfNodes(ast, variables);
@@ -45,7 +47,7 @@ std::vector<guide::Mistake> MisplacedStrings(std::string_view source,
   for (cel::ExprId id = 1; id < ast.size(); ++id) {
     const cel::Expr& call = ast.node(id);
     if (call.kind != cel::ExprKind::kCall || call.target == cel::kNoExpr ||
-        guide::PathOfNode(ast, call.target) != "resource")
+        cel::PathOfNode(ast, call.target) != "resource")
       continue;
     for (std::size_t i = 0; i < call.count; ++i) {
       const cel::ExprId argument = ast.children(call)[i].expr;

@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "doc/accessors.h"
 #include "match/match_resources.h"
+#include "model/cel_spec.h"
 #include "policy/kyverno/classic/match.h"
 
 namespace portcullis::mistakes {
@@ -59,9 +60,7 @@ Kinds KindsOfRule(const Value& rule, const schema::TypeTable& types) {
 
 Kinds KindsOfConstraints(const Value& spec, const schema::TypeTable& types) {
   Kinds out;
-  const Value* constraints = doc::Member(spec, "matchConstraints");
-  if (constraints == nullptr) return out;
-  for (const Value& rule : doc::Items(*constraints, "resourceRules")) {
+  for (const Value& rule : model::CelSpec(spec).constraints().rules()) {
     if (!rule.is_map()) continue;
     constexpr std::size_t kMaxCombinations = 2048;
     if (doc::StringViewsAt(rule, "apiGroups").size() *
@@ -87,20 +86,17 @@ bool MatchesRequest(const Value& spec, match::Operation operation,
   request.resource = resource;
   request.sub_resource = subresource;
   request.ns = "default";
-  return std::ranges::any_of(
-      doc::Items(doc::MapAt(spec, "matchConstraints"), "resourceRules"), [&](const Value& rule) {
-        return match::Rule::FromValue(rule).MatchesResource(request, resource);
-      });
+  return std::ranges::any_of(model::CelSpec(spec).constraints().rules(), [&](const Value& rule) {
+    return match::Rule::FromValue(rule).MatchesResource(request, resource);
+  });
 }
 
 Members ObjectOfConstraints(const Value& spec, const schema::TypeTable& types) {
   return Members::OfObject(KindsOfConstraints(spec, types));
 }
 
-bool IsAboutRequests(const Value& spec) {
-  const std::string_view mode = doc::MapAt(spec, "evaluation").StringAt("mode");
-  return (mode.empty() || mode == "Kubernetes") &&
-         doc::Member(spec, "targetMatchConstraints") == nullptr;
+bool IsAboutRequests(const Value& policy) {
+  return model::ModeOf(policy) == model::Mode::kKubernetes && !model::CelSpec::Of(policy).targets();
 }
 
 guide::KnownVariables VariablesOfRequest(const Members& object, const schema::TypeTable& types) {

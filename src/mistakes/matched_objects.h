@@ -26,7 +26,7 @@ bool MatchesRequest(const doc::Value& spec, match::Operation operation,
                     const match::GroupVersionResource& resource, std::string_view subresource = {});
 // Returns false for a CEL policy whose `object` is not that of a request, but a JSON payload or an
 // existing object that the policy changes.
-bool IsAboutRequests(const doc::Value& spec);
+bool IsAboutRequests(const doc::Value& policy);
 // Returns the CEL variables that hold a request's object and its Namespace.
 guide::KnownVariables VariablesOfRequest(const guide::Members& object,
                                          const schema::TypeTable& types);

@@ -4,6 +4,8 @@
 #include <vector>
 
 #include "base/join.h"
+#include "cel/syntax/access.h"
+#include "cel/syntax/parser.h"
 #include "guide/cel_trees.h"
 
 namespace portcullis::mistakes {
@@ -39,7 +41,7 @@ NullObjectReads::Guarded NullObjectReads::Guard(const cel::Ast& ast) const {
 
 NullObjectReads::Known NullObjectReads::OfSource(std::string_view source) const {
   cel::Ast ast;
-  return guide::ParseAnyCel(source, ast) ? Of(ast, ast.root) : Known();
+  return cel::ParseWithAllMacros(source, ast) ? Of(ast, ast.root) : Known();
 }
 
 // Returns what is known of an expression that needs both `a` and `b`. It fails if either fails.
@@ -73,7 +75,7 @@ NullObjectReads::Known NullObjectReads::Of(const cel::Ast& ast, cel::ExprId id) 
 NullObjectReads::Known NullObjectReads::OfSelection(const cel::Ast& ast, cel::ExprId id) const {
   using enum Known::Is;
   const cel::Expr& node = ast.node(id);
-  const std::string path = guide::PathOfNode(ast, id);
+  const std::string path = cel::PathOfNode(ast, id);
   if (path == "request.operation") return {kOperation};
   if (path == "request." + std::string(absent_)) return {node.test_only ? kGuard : kAbsent};
   if (const auto variable = variables_.find(path); variable != variables_.end())
@@ -89,7 +91,7 @@ std::optional<bool> NullObjectReads::Equal(const cel::Ast& ast, Known::Is a, cel
   const cel::Expr& constant = ast.node(b);
   if (constant.kind != cel::ExprKind::kConst) return std::nullopt;
   if (a == Known::Is::kAbsent) return constant.value.is_null();
-  if (a == Known::Is::kOperation) return guide::TextOfNode(ast, b) == operation_;
+  if (a == Known::Is::kOperation) return cel::TextOfNode(ast, b) == operation_;
   return std::nullopt;
 }
 
@@ -114,7 +116,8 @@ NullObjectReads::Known NullObjectReads::OfCall(const cel::Ast& ast, const cel::E
     return truth(has(kFalse));
   } else if (node.name == "dyn" && values.size() == 1) {
     return values[0];
-  } else if (node.name == "_[_]" && values[0].is == kAbsent) {
+  } else if (cel::AccessOf(ast, node).value_or(cel::Access()).is_required_index() &&
+             values[0].is == kAbsent) {
     return {kFailure, node.position};
   } else if (node.name == "_==_" || node.name == "_!=_") {
     std::optional<bool> equal = Equal(ast, values[0].is, parts[1].expr);

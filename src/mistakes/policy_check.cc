@@ -11,8 +11,9 @@
 
 #include "analysis/keys.h"
 #include "base/strings.h"
+#include "cel/syntax/access.h"
+#include "cel/syntax/parser.h"
 #include "doc/accessors.h"
-#include "guide/cel_trees.h"
 #include "guide/error_help.h"
 #include "mistakes/broken_expressions.h"
 #include "mistakes/certain_failures.h"
@@ -22,6 +23,7 @@
 #include "mistakes/subresource_selectors.h"
 #include "mistakes/unknown_members.h"
 #include "mistakes/unseen_scaling.h"
+#include "model/cel_spec.h"
 #include "policy/common/field_errors.h"
 #include "policy/native/validating/type_check.h"
 #include "world/hints/yaml_hints.h"
@@ -40,9 +42,9 @@ void AddVariableReads(const doc::Value& value, std::set<std::string>& reads) {
   if (!value.is_string()) return;
   constexpr std::string_view kPrefix = "variables.";
   const std::string_view text = value.as_string();
-  if (cel::Ast ast; guide::ParseAnyCel(text, ast)) {
+  if (cel::Ast ast; cel::ParseWithAllMacros(text, ast)) {
     for (cel::ExprId id = 1; id < ast.size(); ++id) {
-      std::string path = guide::PathOfNode(ast, id);
+      std::string path = cel::PathOfNode(ast, id);
       if (path.starts_with(kPrefix)) reads.insert(std::move(path));
     }
     return;
@@ -168,7 +170,7 @@ class PolicyCheck {
 
   void UnusedVariables() {
     const doc::Value spec = doc::MapAt(document_.root, "spec");
-    const auto variables = doc::Items(spec, "variables");
+    const auto variables = model::CelSpec(spec).variables();
     if (variables.empty()) return;
     std::set<std::string> reads;
     AddVariableReads(spec, reads);
@@ -180,10 +182,10 @@ class PolicyCheck {
   }
 
   void ParamKind() {
-    const doc::Value* kind = doc::LookupKeys(document_.root, {"spec", "paramKind"});
-    if (kind == nullptr || !kind->is_map()) return;
-    const std::string_view api_version = kind->StringAt("apiVersion");
-    const std::string_view name = kind->StringAt("kind");
+    const doc::Value kind = model::CelSpec::Of(document_.root).param_kind();
+    if (!kind.is_map()) return;
+    const std::string_view api_version = kind.StringAt("apiVersion");
+    const std::string_view name = kind.StringAt("kind");
     if (types_.FindKind(api_version, name) != nullptr) return;
     const std::string near_version = types_.ClosestApiVersion(api_version, name);
     const std::string_view near = types_.ClosestKind(name, api_version);

@@ -14,6 +14,7 @@
 #include "base/join.h"
 #include "base/strings.h"
 #include "base/text.h"
+#include "cel/syntax/access.h"
 #include "cel/syntax/parser.h"
 #include "doc/accessors.h"
 #include "go/text.h"
@@ -31,6 +32,8 @@
 #include "mistakes/null_objects.h"
 #include "mistakes/replaced_false.h"
 #include "mistakes/undefined_names.h"
+#include "model/cel_spec.h"
+#include "model/expressions.h"
 #include "model/field_names.h"
 #include "pattern/anchor.h"
 #include "policy/common/kinds.h"
@@ -55,12 +58,13 @@ using match::Operation;
 struct PolicyText {
   doc::Path path;
   std::string_view text;
+  std::optional<model::Role> role;  // set if the text is a CEL expression
 
   std::string_view name() const { return path.back().key; }
   bool IsBelow(std::string_view member) const {
     return std::ranges::any_of(path, [&](const doc::PathStep& step) { return step.key == member; });
   }
-  bool is_cel() const { return name().ends_with("xpression"); }
+  bool is_cel() const { return role.has_value(); }
 };
 
 doc::Path Extended(doc::Path path, std::initializer_list<doc::PathStep> steps) {
@@ -70,7 +74,7 @@ doc::Path Extended(doc::Path path, std::initializer_list<doc::PathStep> steps) {
 
 // Appends each string below `value`. The YAML and JSON readers limit the depth of the recursion.
 void AddTexts(const Value& value, const doc::Path& path, std::vector<PolicyText>& out) {
-  if (value.is_string()) out.push_back({path, value.as_string()});
+  if (value.is_string()) out.push_back({path, value.as_string(), model::RoleAt(path)});
   for (std::size_t i = 0; value.is_list() && i < value.size(); ++i)
     AddTexts(value.as_list()[i], Extended(path, {static_cast<std::int64_t>(i)}), out);
   if (!value.is_map()) return;
@@ -97,34 +101,33 @@ class MistakeFinder {
 
   void CelPolicy(const Value& spec, const policy::PolicyKind& kind) {
     CelPart part{.texts = TextsAt({"spec"}), .object = {}};
-    const Value* mode = doc::LookupKeys(spec, {"evaluation", "mode"});
-    const Value* constraints = doc::Member(spec, "matchConstraints");
-    const bool is_about_request =
-        constraints != nullptr && doc::Member(spec, "targetMatchConstraints") == nullptr &&
-        (mode == nullptr || !mode->is_string() || mode->as_string() == "Kubernetes");
-    if (is_about_request) {
+    const model::CelSpec decoded(spec);
+    if (decoded.constraints() && IsAboutRequests(document_.root)) {
       part.object = ObjectOfConstraints(spec, types_);
-      for (const match::Rule& rule : match::MatchResources::FromValue(*constraints).rules)
+      for (const match::Rule& rule :
+           match::MatchResources::FromValue(decoded.constraints().written()).rules)
         part.operations |= rule.operations;
       // Only validating policies get a null `object` on DELETE. The other kinds are not evaluated
       // then, or get the deleted object.
       if (kind.verb != policy::Verb::kValidate) part.operations &= BitOf(Operation::kCreate);
     }
     part.has_native_conditions = kind.family == policy::Family::kNative;
-    part.merges_atomics = doc::BoolAt(spec, {"evaluation", "useServerSideApply"});
+    part.merges_atomics = decoded.replaces_atomics();
     Expressions(part);
     if (const auto gap = FindUnseenDebugContainers(document_.root))
-      Add({"spec", "matchConstraints", "resourceRules"}, gap->message, gap->hint);
+      Add({"spec", std::string(model::field::kMatchConstraints),
+           std::string(model::field::kResourceRules)},
+          gap->message, gap->hint);
     if (kind.family != policy::Family::kKyvernoCel) {
       for (const auto& patch : autogen::FindFailingPatches(spec, schema::TargetKubernetes()))
         Add(TextsAt(patch.path).front(), {{patch.problem, patch.hint, patch.position}});
       return;
     }
     ClassicAnnotation(spec);
-    if (kind.verb == policy::Verb::kValidate && !doc::Items(spec, "auditAnnotations").empty() &&
-        doc::MapAt(spec, "evaluation").StringAt("mode") == "JSON") {
-      Add({"spec", "auditAnnotations"}, "in JSON mode, these are neither compiled nor evaluated",
-          "remove them");
+    if (kind.verb == policy::Verb::kValidate && !decoded.audit_annotations().empty() &&
+        decoded.declared_mode() == model::Mode::kJson) {
+      Add({"spec", std::string(model::field::kAuditAnnotations)},
+          "in JSON mode, these are neither compiled nor evaluated", "remove them");
     }
     const KnownVariables variables = VariablesOf(part);
     for (const PolicyText& text : part.texts) {
@@ -234,11 +237,9 @@ class MistakeFinder {
 
   // ---- CEL --------------------------------------------------------------------------------------
 
-  static bool IsVariable(const PolicyText& text) {
-    return text.is_cel() && text.IsBelow("variables");
-  }
+  static bool IsVariable(const PolicyText& text) { return text.role == model::Role::kVariable; }
   static bool IsCondition(const PolicyText& text) {
-    return text.is_cel() && (text.IsBelow("matchConditions") || text.IsBelow("celPreconditions"));
+    return text.role == model::Role::kMatchCondition;
   }
 
   KnownVariables VariablesOf(const CelPart& part) const {
@@ -262,12 +263,12 @@ class MistakeFinder {
       if (!text.is_cel()) continue;
       Add(text, guide::QuantitiesAsText(text.text, variables));
       Add(text, guide::UnescapedPatchPaths(text.text, variables));
-      if (text.IsBelow("applyConfiguration")) {
+      if (text.role == model::Role::kApplyConfiguration) {
         if (!part.merges_atomics)
           Add(text, guide::AtomicFields(text.text, variables, !part.has_native_conditions));
         Add(text, guide::UntypedListItems(text.text, &part.object, part.merges_atomics));
       }
-      if (text.name() == "messageExpression") MessageExpression(text);
+      if (text.role == model::Role::kMessage) MessageExpression(text);
       if (part.has_native_conditions && IsCondition(text)) NamespaceInCondition(text);
     }
     NullObject(part, Operation::kCreate, "oldObject");
@@ -289,7 +290,7 @@ class MistakeFinder {
 
   void Message(const PolicyText& text) {
     const std::vector<std::string> holes = HolesOf(text.text);
-    if (holes.empty() || !Beside(text, "messageExpression").empty()) return;
+    if (holes.empty() || !Beside(text, model::field::kMessageExpression).empty()) return;
     const std::string meant =
         guide::MessageExpressionFor(text.text, holes, Beside(text, "expression"));
     Add(text.path, std::string(kBraces),
@@ -298,9 +299,9 @@ class MistakeFinder {
 
   void MessageExpression(const PolicyText& text) {
     cel::Ast ast;
-    if (!guide::ParseAnyCel(text.text, ast)) return;
+    if (!cel::ParseWithAllMacros(text.text, ast)) return;
     for (cel::ExprId id = 1; id < ast.size(); ++id) {
-      const std::string_view constant = guide::TextOfNode(ast, id).value_or("");
+      const std::string_view constant = cel::TextOfNode(ast, id).value_or("");
       const std::vector<std::string> holes = HolesOf(constant);
       if (holes.empty()) continue;
       const std::string meant =
@@ -312,10 +313,10 @@ class MistakeFinder {
 
   void NamespaceInCondition(const PolicyText& text) {
     cel::Ast ast;
-    if (!guide::ParseAnyCel(text.text, ast)) return;
-    const cel::ExprId id = guide::FindPath(ast, "namespaceObject");
+    if (!cel::ParseWithAllMacros(text.text, ast)) return;
+    const cel::ExprId id = cel::FindPath(ast, "namespaceObject");
     if (id == cel::kNoExpr) return;
-    const cel::ExprId name = guide::FindPath(ast, "namespaceObject.metadata.name");
+    const cel::ExprId name = cel::FindPath(ast, "namespaceObject.metadata.name");
     Add(text, {{"`namespaceObject` is always null in a match condition",
                 name != cel::kNoExpr
                     ? "write " + base::Edit(guide::Corrected(ast, name, "request.namespace"))
@@ -344,12 +345,12 @@ class MistakeFinder {
     for (const PolicyText& text : part.texts) {
       // Skip variables, which fail only where they are read, and messages, which are evaluated only
       // after their validation has failed.
-      if (!text.is_cel() || IsVariable(text) || text.name() == "messageExpression") continue;
+      if (!text.is_cel() || IsVariable(text) || text.role == model::Role::kMessage) continue;
       const std::optional<std::uint32_t> position = reads.Find(text.text);
       cel::Ast ast;
-      if (!position || !guide::ParseAnyCel(text.text, ast)) continue;
+      if (!position || !cel::ParseWithAllMacros(text.text, ast)) continue;
       base::Hint hint = "match only `operations: [" + base::Join(others) + "]`";
-      if (text.IsBelow("validations") || text.IsBelow("expressions")) {
+      if (text.role == model::Role::kValidation) {
         const NullObjectReads::Guarded guarded = reads.Guard(ast);
         hint = (guarded.is_whole ? hint + ", or " : "") + "write " + base::Edit(guarded.source);
       }
@@ -365,7 +366,7 @@ class MistakeFinder {
                             "pod-policies.kyverno.io/autogen-controllers"};
     const Value* written = doc::Lookup(document_.root, path);
     if (written == nullptr || !written->is_string() ||
-        doc::LookupKeys(spec, {"autogen", "podControllers"}) != nullptr)
+        model::CelSpec(spec).configures_pod_controllers())
       return;
     const std::string names = "," + std::string(written->as_string()) + ",";
     std::vector<std::string> named;
@@ -388,14 +389,14 @@ class MistakeFinder {
   // 'namespaces')`.
   void ClusterLookUps(const PolicyText& text) {
     cel::Ast ast;
-    if (!guide::ParseAnyCel(text.text, ast)) return;
+    if (!cel::ParseWithAllMacros(text.text, ast)) return;
     for (cel::ExprId id = 1; id < ast.size(); ++id) {
       const cel::Expr& call = ast.node(id);
       if (call.kind != cel::ExprKind::kCall || call.count < 2 || call.target == cel::kNoExpr ||
-          guide::PathOfNode(ast, call.target) != "resource")
+          cel::PathOfNode(ast, call.target) != "resource")
         continue;
       const auto argument = [&](std::size_t i) {
-        return guide::TextOfNode(ast, ast.children(call)[i].expr).value_or("");
+        return cel::TextOfNode(ast, ast.children(call)[i].expr).value_or("");
       };
       const schema::GroupVersion version = schema::ParseApiVersion(argument(0));
       const schema::Kind* kind = types_.FindResource(version.group, version.version, argument(1));
@@ -463,8 +464,8 @@ class MistakeFinder {
           base::ReplaceAll(text.text, "request.object.metadata." + name, variable);
       if (has_cel && text.is_cel()) {
         cel::Ast ast;
-        if (!guide::ParseAnyCel(text.text, ast)) return;
-        const cel::ExprId id = guide::FindPath(ast, "object.metadata." + name);
+        if (!cel::ParseWithAllMacros(text.text, ast)) return;
+        const cel::ExprId id = cel::FindPath(ast, "object.metadata." + name);
         if (id == cel::kNoExpr) continue;
         const cel::Expr& node = ast.node(id);
         std::string part = node.test_only ? "has(" + meant + ")" : meant;

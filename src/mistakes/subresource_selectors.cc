@@ -10,6 +10,7 @@
 
 #include "base/join.h"
 #include "doc/accessors.h"
+#include "model/cel_spec.h"
 #include "policy/kyverno/classic/match.h"
 
 namespace portcullis::mistakes {
@@ -114,11 +115,10 @@ void CheckClassicSelectors(const Value& part, const std::string& path, base::Err
 base::ErrorList FindSelectorsOnSubresources(const Value& policy) {
   base::ErrorList out;
   const Value spec = doc::MapAt(policy, "spec");
-  const Value constraints = doc::MapAt(spec, "matchConstraints");
+  const model::Constraints constraints = model::CelSpec(spec).constraints();
   const bool can_look_up = policy.StringAt("apiVersion").starts_with("policies.kyverno.io/");
-  CheckObjectSelector(constraints, "spec.matchConstraints",
-                      doc::Items(constraints, "resourceRules"), can_look_up ? "resource.Get()" : "",
-                      out);
+  CheckObjectSelector(constraints.written(), "spec.matchConstraints", constraints.rules(),
+                      can_look_up ? "resource.Get()" : "", out);
   CheckClassicSelectors(spec, "spec", out);
   const std::span<const Value> rules = doc::Items(spec, "rules");
   for (std::size_t i = 0; i < rules.size(); ++i)
@@ -127,12 +127,11 @@ base::ErrorList FindSelectorsOnSubresources(const Value& policy) {
 }
 
 base::ErrorList FindSelectorsOnSubresources(const Value& binding, const Value& policy) {
-  const Value own = doc::MapAt(doc::MapAt(binding, "spec"), "matchResources");
-  std::span<const Value> rules = doc::Items(own, "resourceRules");
-  if (rules.empty())
-    rules = doc::Items(doc::MapAt(doc::MapAt(policy, "spec"), "matchConstraints"), "resourceRules");
+  const model::Constraints own = model::CelSpec::Of(binding).binding_resources();
+  std::span<const Value> rules = own.rules();
+  if (rules.empty()) rules = model::CelSpec::Of(policy).constraints().rules();
   base::ErrorList out;
-  CheckObjectSelector(own, "spec.matchResources", rules, "", out);
+  CheckObjectSelector(own.written(), "spec.matchResources", rules, "", out);
   return out;
 }
 

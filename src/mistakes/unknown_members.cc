@@ -10,6 +10,8 @@
 #include "doc/path.h"
 #include "guide/members.h"
 #include "mistakes/matched_objects.h"
+#include "model/cel_spec.h"
+#include "model/expressions.h"
 #include "model/field_names.h"
 #include "model/policy.h"
 #include "pattern/anchor.h"
@@ -38,11 +40,13 @@ std::string Below(std::string path, std::string_view key) {
 class Finder {
  public:
   Finder(const input::Document& document, const schema::TypeTable& types)
-      : document_(document), types_(types) {}
+      : document_(document),
+        types_(types),
+        expressions_(model::ExpressionsOf(doc::FieldAt(document.root, "spec"))) {}
 
   // A policy whose texts are expressions of CEL.
   void CelPolicy(const Value& spec) {
-    if (IsAboutRequests(spec)) CelPart(spec, "spec", ObjectOfConstraints(spec, types_));
+    if (IsAboutRequests(document_.root)) CelPart(spec, "spec", ObjectOfConstraints(spec, types_));
   }
 
   void ClassicRule(const Value& rule, const std::string& path) {
@@ -81,37 +85,19 @@ class Finder {
 
   void CelPart(const Value& part, const std::string& path, const Members& object) {
     KnownVariables variables = VariablesOfRequest(object, types_);
-    if (const Value* kind = doc::Member(part, "paramKind")) {
-      variables.emplace("params", ObjectNamed(*kind, types_));
+    if (const Value kind = model::CelSpec(part).param_kind(); !kind.is_null()) {
+      variables.emplace("params", ObjectNamed(kind, types_));
     }
-    const std::span<const Value> declared = doc::Items(part, "variables");
+    const std::span<const Value> declared = model::CelSpec(part).variables();
     for (std::size_t i = 0; i < declared.size(); ++i) {
       const Members value = Cel(declared[i].StringAt("expression"),
                                 Child(Index(Child(path, "variables"), i), "expression"), variables);
       variables["variables." + std::string(declared[i].StringAt("name"))] = value;
     }
-    for (const doc::MapEntry& entry : part.as_map()) {
-      const std::string_view name = entry.key.as_string();
-      if (name != "variables" && name != "matchConstraints") {
-        CelTexts(entry.value, name, Below(path, name), variables);
-      }
-    }
-  }
-
-  // Every text whose member is named `expression`, `messageExpression` or the like.
-  void CelTexts(const Value& value, std::string_view name, const std::string& path,
-                const KnownVariables& variables) {
-    if (value.is_string()) {
-      if (name.ends_with("xpression")) Cel(value.as_string(), path, variables);
-    } else if (value.is_list()) {
-      for (std::size_t i = 0; i < value.size(); ++i) {
-        CelTexts(value.as_list()[i], name, Index(path, i), variables);
-      }
-    } else if (value.is_map()) {
-      for (const doc::MapEntry& entry : value.as_map()) {
-        if (!entry.key.is_string()) continue;
-        CelTexts(entry.value, entry.key.as_string(), Below(path, entry.key.as_string()), variables);
-      }
+    const std::string below = path + ".";
+    for (const model::Expression& one : expressions_) {
+      if (one.role != model::Role::kVariable && one.path.starts_with(below))
+        Cel(one.source, one.path, variables);
     }
   }
 
@@ -217,6 +203,7 @@ class Finder {
 
   const input::Document& document_;
   const schema::TypeTable& types_;
+  const std::vector<model::Expression> expressions_;
   base::Arena arena_;
   std::vector<base::Error> found_;
 };

@@ -8,6 +8,8 @@
 #include "base/join.h"
 #include "doc/accessors.h"
 #include "mistakes/matched_objects.h"
+#include "model/cel_spec.h"
+#include "model/field_names.h"
 #include "webhooks/needs.h"
 
 namespace portcullis::mistakes {
@@ -16,7 +18,7 @@ namespace {
 bool ValidatesReplicas(const doc::Value& policy) {
   const auto decides = [](const std::string& place) {
     return !analysis::IsMessage(place) &&
-           (place.starts_with("validations") || place.starts_with("variables"));
+           (place.starts_with(model::field::kValidations) || place.starts_with("variables"));
   };
   return std::ranges::any_of(analysis::RulesOf(policy), [&](const analysis::Rule& rule) {
     const auto read = rule.reads.find("object/spec/replicas");
@@ -30,7 +32,7 @@ bool ValidatesReplicas(const doc::Value& policy) {
 base::ErrorList FindUnseenScaling(const doc::Value& policy, const world::PolicySources& policies,
                                   const schema::TypeTable& types) {
   const doc::Value spec = doc::MapAt(policy, "spec");
-  if (spec.Find("matchConstraints") == nullptr || !ValidatesReplicas(policy)) return {};
+  if (!model::CelSpec(spec).constraints() || !ValidatesReplicas(policy)) return {};
   std::set<std::string> unseen;
   for (const schema::Kind* kind : KindsOfConstraints(spec, types)) {
     if (kind == nullptr || kind->FindSubresource("scale") == nullptr) continue;

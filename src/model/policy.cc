@@ -137,6 +137,8 @@ Generation DecodeGeneration(const Field& place, bool is_loop) {
   out.data = Present(place, "data");
   out.clone = Filled(place, "clone");
   out.clone_list = Filled(place, field::kCloneList);
+  out.synchronizes = doc::BoolAt(place.value, "synchronize");
+  out.orphans = doc::BoolAt(place.value, field::kOrphan);
   const Field loops = is_loop ? Field() : LoopsOf(place, false);
   out.has_loops = static_cast<bool>(loops);
   for (const Field& loop : ItemsOf(loops)) out.loops.push_back(DecodeGeneration(loop, true));
@@ -205,6 +207,12 @@ bool Settings::MayEnforce(const Actions& of_rule) const {
          std::ranges::any_of(actions.overrides.items(), enforces);
 }
 
+bool Settings::RunsOnExisting(const Rule& rule) const {
+  return rule.type == RuleType::kGenerate
+             ? doc::BoolAt(rule.generate.value, "generateExisting", generates_existing)
+             : doc::BoolAt(rule.mutate.value, "mutateExistingOnPolicyUpdate", mutates_existing);
+}
+
 Rule DecodeRule(const Value& rule) {
   const Field root{rule, {}};
   Rule out;
@@ -224,15 +232,32 @@ Rule DecodeRule(const Value& rule) {
   }
   out.type = TypeOf(out, static_cast<bool>(targets));
   out.switched_off_by = SwitchedOffBy(out);
+  out.skips_background_requests = doc::BoolAt(rule, "skipBackgroundRequests", true);
   return out;
 }
 
 Settings DecodeSettings(const Value& spec) {
   const Field root{spec, {}};
-  const Field own = Filled(Present(root, "webhookConfiguration"), "failurePolicy");
-  return {
-      {Filled(root, "validationFailureAction"), Filled(root, "validationFailureActionOverrides")},
-      (own ? own.text() : spec.StringAt("failurePolicy")) == "Ignore"};
+  const Value webhook = doc::MapAt(spec, field::kWebhookConfiguration);
+  const std::string_view own = webhook.StringAt("failurePolicy");
+  Settings out;
+  out.actions = {Filled(root, "validationFailureAction"),
+                 Filled(root, "validationFailureActionOverrides")};
+  out.ignores_errors = (own.empty() ? spec.StringAt("failurePolicy") : own) == "Ignore";
+  out.on_admission = doc::BoolAt(spec, "admission", true);
+  out.in_background = doc::BoolAt(spec, "background", true);
+  out.uses_server_side_apply = doc::BoolAt(spec, "useServerSideApply");
+  out.generates_existing =
+      doc::BoolAt(spec, "generateExisting") || doc::BoolAt(spec, "generateExistingOnPolicyUpdate");
+  out.mutates_existing = doc::BoolAt(spec, "mutateExistingOnPolicyUpdate");
+  out.webhook = webhook;
+  out.request_conditions =
+      Present(Present(root, field::kWebhookConfiguration), field::kMatchConditions);
+  for (const Value& timeout :
+       {doc::FieldAt(spec, "webhookTimeoutSeconds"), doc::FieldAt(webhook, "timeoutSeconds")}) {
+    if (timeout.is_int()) out.timeout_seconds = timeout.as_int();
+  }
+  return out;
 }
 
 Policy DecodePolicy(const Value& spec) {

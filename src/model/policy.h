@@ -14,6 +14,7 @@
 // match blocks are not decoded, and are borrowed from the document. All functions are pure.
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -86,6 +87,8 @@ struct Change : Field {
 // A rule's `generate` block, or one of its `foreach` entries.
 struct Generation : Field {
   Field data, clone, clone_list;
+  bool synchronizes = false;
+  bool orphans = false;    // true if the generated objects stay when the rule is removed
   bool has_loops = false;  // true even if `foreach` is empty; the rule then generates nothing
   std::vector<Generation> loops;
 
@@ -125,6 +128,7 @@ struct Rule {
   Actions actions;
   // An empty field, such as `targets: []`, that leaves the rule with nothing to do.
   Field switched_off_by;
+  bool skips_background_requests = true;
 
   // Returns how many of `validate`, `mutate`, `generate` and `verifyImages` the rule has. Kyverno
   // requires exactly one.
@@ -143,6 +147,17 @@ struct Rule {
 struct Settings {
   Actions actions;
   bool ignores_errors = false;  // failurePolicy: Ignore
+  bool on_admission = true;
+  bool in_background = true;
+  bool uses_server_side_apply = false;
+  // These two are defaults for the rules; ask RunsOnExisting() about one rule.
+  bool generates_existing = false;
+  bool mutates_existing = false;
+  // The whole `webhookConfiguration`, which is an empty map if it is not set, and two of its
+  // fields.
+  doc::Value webhook;
+  Field request_conditions;
+  std::optional<std::int64_t> timeout_seconds;
 
   // Returns the action that the rule declares, or else that of its policy. Namespace overrides are
   // ignored.
@@ -151,6 +166,9 @@ struct Settings {
   }
   // Returns false if the rule only audits in every namespace.
   bool MayEnforce(const Actions& of_rule) const;
+  // Returns true if a generate or mutate-existing rule also runs for the triggers that exist
+  // already.
+  bool RunsOnExisting(const Rule& rule) const;
 };
 
 struct Policy {

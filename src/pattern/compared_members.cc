@@ -25,7 +25,7 @@ class Comparison {
       Add("nothing", found, found.is_null());
     } else if (found.is_null() && (pattern.is_map() || pattern.is_list())) {
       if (anchor == Anchor::kEquality) return;
-      Add(pattern.is_map() ? "an object" : "a list", found, false);
+      AddShape(pattern, found);
     } else if (pattern.is_map()) {
       CompareMaps(pattern, found);
     } else if (pattern.is_list()) {
@@ -50,6 +50,11 @@ class Comparison {
     out_.push_back({doc::RenderPath(path_), std::move(wanted), found, fits});
   }
 
+  void AddShape(const Value& pattern, const Value& found) {
+    Add(pattern.is_map() ? "an object" : "a list", found, false);
+    out_.back().is_shape = true;
+  }
+
   void Below(doc::PathStep step, const Value& pattern, const Value& found, Anchor anchor) {
     path_.push_back(std::move(step));
     Compare(pattern, found, anchor);
@@ -58,7 +63,7 @@ class Comparison {
 
   void CompareMaps(const Value& pattern, const Value& found) {
     if (!found.is_map()) {
-      Add("an object", found, false);
+      AddShape(pattern, found);
       return;
     }
     for (const doc::MapEntry& entry : pattern.as_map()) {
@@ -80,7 +85,7 @@ class Comparison {
 
   void CompareLists(const Value& pattern, const Value& found) {
     if (!found.is_list()) {
-      Add("a list", found, false);
+      AddShape(pattern, found);
       return;
     }
     if (pattern.size() == 0) return;

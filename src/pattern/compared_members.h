@@ -21,6 +21,7 @@ struct ComparedMember {
   std::string wanted;  // `"*:*"`, `"true", if it is there`, `nothing`
   doc::Value found;    // null: there is no such member
   bool fits = false;
+  bool is_shape = false;  // the pattern asks for a map or a list, and the resource has none
 };
 
 // The first hundred or so.

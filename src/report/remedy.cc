@@ -8,6 +8,7 @@
 
 #include "base/arena.h"
 #include "base/join.h"
+#include "cel/syntax/access.h"
 #include "cel/syntax/parser.h"
 #include "doc/path.h"
 #include "guide/members.h"
@@ -45,7 +46,7 @@ bool IsFromOldObject(const cel::Ast& ast, cel::ExprId id, const OldNames& names,
   if (node.target != cel::kNoExpr) return is_old(node.target);
   auto parts = ast.children(node);
   if (node.name == "_?_:_") parts = parts.subspan(1);
-  if (node.name == "_[_]" || node.name == "_[?_]") parts = parts.first(1);
+  if (cel::AccessOf(ast, node)) parts = parts.first(1);
   return std::ranges::any_of(parts, is_old, &cel::Child::expr);
 }
 
@@ -179,12 +180,9 @@ class DemandFinder {
     if (IsOld(id)) return false;
     for (int depth = 0; depth < 8; ++depth) {
       const cel::Expr& node = ast_.node(id);
-      if (node.kind == cel::ExprKind::kSelect) return !node.test_only && node.name == member_;
+      if (const auto access = cel::AccessOf(ast_, node))
+        return !access->is_test && access->key == member_;
       if (node.kind != cel::ExprKind::kCall) return false;
-      if (node.name == "_?._" || node.name == "_[_]" || node.name == "_[?_]") {
-        const doc::Value& key = ast_.node(Arg(node, 1)).value;
-        return key.is_string() && key.as_string() == member_;
-      }
       if (node.name == "orValue" && node.target != cel::kNoExpr) {
         id = node.target;
       } else if (node.name == "__orValueCompat__" || node.name == "string" || node.name == "int") {

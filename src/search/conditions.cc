@@ -5,6 +5,7 @@
 #include "cel/eval/program.h"
 #include "cel/eval/trace.h"
 #include "doc/path.h"
+#include "model/expressions.h"
 
 namespace portcullis::search {
 namespace {
@@ -29,13 +30,11 @@ void CollectConditions(const cel::Ast& ast, cel::ExprId id, bool is_condition,
     CollectConditions(ast, child.expr, std::exchange(decides, false) || is_logic, out);
 }
 
-// Returns true if the expression at this path of a policy makes a decision, instead of computing a
-// value.
-bool IsCondition(std::string_view path) {
-  const doc::Path steps = doc::ParsePath(path).value_or({});
-  return std::ranges::none_of(steps, [](const doc::PathStep& step) {
-    return step.key == "variables" || step.key == "mutations" || step.key == "generate";
-  });
+// Returns true if an expression with this role makes a decision, instead of computing a value.
+bool IsCondition(model::Role role) {
+  using enum model::Role;
+  return role != kVariable && role != kApplyConfiguration && role != kJsonPatch &&
+         role != kGeneration;
 }
 
 // Removes list indexes and Pod template prefixes, so that a condition has the same text for every
@@ -70,12 +69,15 @@ void ConditionLog::Note(std::size_t number, bool holds) {
 
 void ConditionLog::Observe(const policy::ObservedExpression& expression,
                            cel::Activation& activation, policy::RequestContext& context) {
-  if (expression.program == nullptr || !expression.path.ends_with(".expression")) return;
+  const std::optional<model::Role> role = model::RoleAt(expression.path);
+  if (expression.program == nullptr || !role || role == model::Role::kMessage ||
+      role == model::Role::kAuditAnnotation)
+    return;
   const cel::Ast& ast = expression.program->checked().ast;
   const auto [known, is_new] = programs_.try_emplace(expression.program);
   if (is_new) {
     std::vector<cel::ExprId> parts;
-    CollectConditions(ast, ast.root, IsCondition(expression.path), parts);
+    CollectConditions(ast, ast.root, IsCondition(*role), parts);
     for (std::size_t i = 0; i < parts.size(); ++i) {
       const std::string key = std::to_string(i) + "/" + std::to_string(parts.size());
       known->second.emplace_back(parts[i], NumberOf(*expression.policy, expression.path, key,
@@ -96,13 +98,11 @@ void ConditionLog::Observe(const policy::ObservedExpression& expression,
 }
 
 void ConditionLog::ObserveComparison(const policy::ObservedComparison& comparison) {
-  // A pattern's map or list is reported only when the object lacks it, so assume that the condition
-  // has also been true.
-  const bool is_shape =
-      comparison.text.ends_with(" fits an object") || comparison.text.ends_with(" fits a list");
   const std::string text = GeneralText(comparison.text);
   const std::size_t number = NumberOf(*comparison.policy, comparison.path, text, text);
-  if (is_shape) conditions_[number].was_true = true;
+  // A pattern's map or list is reported only when the object lacks it, so assume that the condition
+  // has also been true.
+  if (comparison.is_shape) conditions_[number].was_true = true;
   Note(number, comparison.holds);
 }
 

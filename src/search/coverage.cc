@@ -1,6 +1,7 @@
 #include "search/coverage.h"
 
 #include "doc/path.h"
+#include "model/cel_spec.h"
 #include "model/policy.h"
 
 namespace portcullis::search {
@@ -20,7 +21,8 @@ std::vector<std::string> ValidationPaths(const doc::Value& policy) {
   std::vector<std::string> out;
   const doc::Value* spec = policy.Find("spec");
   if (spec == nullptr) return out;
-  AddItemPaths(spec->Find("validations"), "spec.validations", out);
+  const doc::Value validations = doc::Value::List(model::CelSpec(*spec).validations());
+  AddItemPaths(&validations, "spec.validations", out);
   std::size_t number = 0;
   for (const model::Rule& rule : model::DecodePolicy(*spec).rules) {
     const std::string path = "spec.rules[" + std::to_string(number++) + "]";

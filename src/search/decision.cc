@@ -56,6 +56,7 @@ Objection ObjectionOf(const policy::ResultRow& row, const engine::Answer& answer
     if (HasAction(row, "Warn")) out.admission = Admission::kWarned;
     if (Enforces(row) && (!out.is_error || !answer.allowed)) out.admission = Admission::kDenied;
   }
+  out.lacks_digest = row.lacks_digest;
   out.policy = row.policy->name;
   out.rule = row.rule;
   out.message = row.message;

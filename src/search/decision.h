@@ -25,6 +25,7 @@ std::string_view AdmissionName(Admission admission);
 struct Objection {
   Admission admission = Admission::kAdmitted;
   bool is_error = false;
+  bool lacks_digest = false;  // see policy::ResultRow
   // The policy's name. It is empty if the API server itself rejects the object.
   std::string policy;
   std::string rule;

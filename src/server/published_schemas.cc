@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "doc/path.h"
+#include "model/cel_spec.h"
 #include "net/backoff.h"
 #include "schema/openapi_document.h"
 
@@ -31,16 +32,12 @@ std::optional<schema::GroupVersion> GroupVersionInIndex(std::string_view key) {
 }  // namespace
 
 void AddMergedGroups(const doc::Value& policy, std::set<std::string>& groups) {
-  const doc::Value* spec = doc::Member(policy, "spec");
-  const auto merges = [](const doc::Value& mutation) {
-    return doc::Member(mutation, "applyConfiguration") != nullptr;
-  };
-  if (spec == nullptr || std::ranges::none_of(doc::Items(*spec, "mutations"), merges)) return;
-  for (const std::string_view name : {"matchConstraints", "targetMatchConstraints"}) {
-    const doc::Value* constraints = doc::Member(*spec, name);
-    if (constraints == nullptr) continue;
-    if (!constraints->StringAt("expression").empty()) groups.insert("*");
-    for (const doc::Value& rule : doc::Items(*constraints, "resourceRules")) {
+  const auto spec = model::CelSpec::Of(policy);
+  const auto merges = [](const model::Mutation& one) { return !one.is_json_patch && one.has_body; };
+  if (std::ranges::none_of(spec.mutations(), merges, model::Mutation::Of)) return;
+  for (const model::Constraints& constraints : {spec.constraints(), spec.targets()}) {
+    if (!constraints.expression().empty()) groups.insert("*");
+    for (const doc::Value& rule : constraints.rules()) {
       for (const doc::Value& group : doc::Items(rule, "apiGroups")) {
         if (group.is_string()) groups.emplace(group.as_string());
       }

@@ -13,6 +13,7 @@
 #include "base/text.h"
 #include "doc/accessors.h"
 #include "doc/value.h"
+#include "model/cel_spec.h"
 #include "policy/common/field_errors.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/classic/match.h"
@@ -129,7 +130,7 @@ std::optional<base::Error> FindLostList(const doc::Value& before, const doc::Val
 std::optional<base::Error> FindEmptiedResourceNames(const doc::Value& before,
                                                     const doc::Value& after) {
   const auto rules_of = [](const doc::Value& policy) {
-    return doc::Items(doc::MapAt(policy, {"spec", "matchConstraints"}), "resourceRules");
+    return model::CelSpec::Of(policy).constraints().rules();
   };
   const auto lists_names = [](const doc::Value& rule) {
     return !doc::Items(rule, "resourceNames").empty();

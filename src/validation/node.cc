@@ -224,9 +224,9 @@ void Node::Adopt(const FieldError& error) const {
     const bool has_dot = !parent.empty() && !path.empty() && !path.starts_with('[');
     return arena.Join({parent, has_dot ? "." : "", path});
   };
-  context_->errors.push_back({error.reason, below(FieldPath(), error.field),
-                              arena.CopyString(error.message),
-                              below(doc::RenderPath(SourcePath()), error.source)});
+  context_->errors.push_back(
+      {error.reason, below(FieldPath(), error.field), arena.CopyString(error.message),
+       below(doc::RenderPath(SourcePath()), error.source), error.skips_rules});
 }
 
 void Node::Adopt(const base::ErrorList& errors) const {

@@ -37,6 +37,8 @@ struct FieldError {
   // inclusive`.
   std::string_view message;
   std::string_view source;  // the path in the manifest, for doc::ParsePath
+  // True for the notice that other errors kept a CRD's validation rules from running.
+  bool skips_rules = false;
 
   // Formats the error as "field: message".
   std::string ToString() const;

@@ -15,6 +15,7 @@
 #include "engine/manifest.h"
 #include "go/text.h"
 #include "json/json.h"
+#include "model/cel_spec.h"
 #include "schema/names.h"
 #include "webhooks/housekeeping.h"
 #include "webhooks/merge_rules.h"
@@ -65,7 +66,7 @@ std::string KyvernoName(const HookPlan& plan) {
   const bool has_own = first.filter.conditions.is_list() ||
                        (kind.family == policy::Family::kKyvernoCel &&
                         (first.filter.exact || first.timeout_seconds != 0 ||
-                         (spec != nullptr && !doc::Items(*spec, "matchConditions").empty())));
+                         (spec != nullptr && !model::CelSpec(*spec).match_conditions().empty())));
   const std::string own =
       out + "-finegrained-" + first.policy->ns + (kind.namespaced ? "-" : "") + first.policy->name;
   return has_own && named.size() == 1 && own.size() < 240 && schema::IsDns1123Subdomain(own) ? own

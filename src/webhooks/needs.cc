@@ -11,6 +11,7 @@
 #include "doc/accessors.h"
 #include "doc/edit.h"
 #include "engine/manifest.h"
+#include "model/cel_spec.h"
 #include "model/policy.h"
 #include "policy/common/kinds.h"
 #include "schema/names.h"
@@ -25,10 +26,6 @@ namespace {
 using doc::Value;
 using match::Rule;
 using policy::IndexEntry;
-
-bool IsFalse(const Value* value) {
-  return value != nullptr && value->is_bool() && !value->as_bool();
-}
 
 bool IsWild(std::string_view text) { return text.find_first_of("*?") != std::string_view::npos; }
 
@@ -201,15 +198,12 @@ class Collector {
   static void SetParts(const policy::PolicyInfo& info, const Value& spec, PolicyNeed& need) {
     using policy::Verb;
     const Verb verb = info.type->verb;
-    const Value* pins = doc::LookupKeys(spec, {"validationConfigurations", "mutateDigest"});
-    need.mutates =
-        verb == Verb::kMutate ||
-        (verb == Verb::kVerifyImages && (pins == nullptr || !pins->is_bool() || pins->as_bool()));
+    const model::CelSpec cel(spec);
+    need.mutates = verb == Verb::kMutate || (verb == Verb::kVerifyImages && cel.mutates_digest());
     need.changes = verb == Verb::kMutate;
     need.takes_configured_conditions = TakesConfiguredConditions(info, spec);
     need.validates = verb == Verb::kValidate || verb == Verb::kVerifyImages;
-    need.reinvoke = verb == Verb::kRules || verb == Verb::kVerifyImages ||
-                    spec.StringAt("reinvocationPolicy") == "IfNeeded";
+    need.reinvoke = verb == Verb::kRules || verb == Verb::kVerifyImages || cel.reinvokes();
     need.can_deny = verb != Verb::kRules && !NeverDenies(spec);
     if (verb != Verb::kRules) return;
     const model::Policy decoded = model::DecodePolicy(spec);
@@ -225,28 +219,18 @@ class Collector {
 
   // What an API server can look at before it asks.
   static void SetFilters(const Value& spec, const IndexEntry& entry, PolicyNeed& need) {
-    const Value* webhook = doc::Member(spec, "webhookConfiguration");
-    for (const Value* timeout :
-         {doc::Member(spec, "webhookTimeoutSeconds"),
-          webhook == nullptr ? nullptr : doc::Member(*webhook, "timeoutSeconds")}) {
-      if (timeout != nullptr && timeout->is_int()) {
-        need.timeout_seconds = static_cast<int>(std::clamp<std::int64_t>(timeout->as_int(), 1, 30));
-      }
+    const model::Settings settings = model::DecodeSettings(spec);
+    if (settings.timeout_seconds) {
+      need.timeout_seconds =
+          static_cast<int>(std::clamp<std::int64_t>(*settings.timeout_seconds, 1, 30));
     }
-    if (webhook != nullptr && doc::Member(*webhook, "matchConditions") != nullptr) {
-      need.filter.conditions = *doc::Member(*webhook, "matchConditions");
-    }
-    if (const Value* constraints = doc::Member(spec, "matchConstraints")) {
-      if (const Value* selector = doc::Member(*constraints, "namespaceSelector")) {
-        need.filter.namespace_selector = *selector;
-      }
-      if (const Value* selector = doc::Member(*constraints, "objectSelector")) {
-        need.filter.object_selector = *selector;
-      }
-      need.filter.exact = constraints->StringAt("matchPolicy") == "Exact";
+    if (settings.request_conditions) need.filter.conditions = settings.request_conditions.value;
+    if (const model::Constraints constraints = model::CelSpec(spec).constraints()) {
+      need.filter.namespace_selector = constraints.namespace_selector();
+      need.filter.object_selector = constraints.object_selector();
+      need.filter.exact = constraints.is_exact();
       // Generated rules have conditions of their own.
-      const bool has_variants =
-          entry.rules.size() != doc::Items(*constraints, "resourceRules").size();
+      const bool has_variants = entry.rules.size() != constraints.rules().size();
       if (!has_variants) need.filter.conditions = Pushable(spec);
     }
   }
@@ -254,16 +238,16 @@ class Collector {
   // The match conditions of the policy, unless they read the Namespace, which an API server does
   // not show to a webhook's conditions.
   static Value Pushable(const Value& spec) {
-    const Value* conditions = doc::Member(spec, "matchConditions");
-    if (conditions == nullptr || !conditions->is_list()) return {};
+    const std::span<const Value> conditions = model::CelSpec(spec).match_conditions();
+    if (conditions.empty()) return {};
 
-    for (const Value& condition : conditions->as_list()) {
+    for (const Value& condition : conditions) {
       const std::string_view source = condition.StringAt("expression");
       if (source.find("namespaceObject") != std::string_view::npos) {
         return {};
       }
     }
-    return *conditions;
+    return Value::List(conditions);
   }
 
   ResourceRuleCache rules_;
@@ -312,21 +296,14 @@ bool PolicyNeed::SkipsNodes() const {
 }
 
 bool TakesConfiguredConditions(const policy::PolicyInfo& policy, const Value& spec) {
-  const Value webhook = doc::MapAt(spec, "webhookConfiguration");
-  return policy.type->has_rules && doc::Items(webhook, "matchConditions").empty();
+  return policy.type->has_rules && model::DecodeSettings(spec).request_conditions.items().empty();
 }
 
 bool SkipsAdmission(const Value& spec) {
-  return IsFalse(doc::Member(spec, "admission")) ||
-         IsFalse(doc::LookupKeys(spec, {"evaluation", "admission", "enabled"}));
+  return !model::DecodeSettings(spec).on_admission || !model::CelSpec(spec).on_admission();
 }
 
-bool NeverDenies(const Value& spec) {
-  const std::span<const Value> actions = doc::Items(spec, "validationActions");
-  return !actions.empty() && std::ranges::none_of(actions, [](const Value& action) {
-    return action.is_string() && action.as_string() == "Deny";
-  });
-}
+bool NeverDenies(const Value& spec) { return !model::CelSpec(spec).actions().deny; }
 
 bool NeverDenies(const Value& spec, const Value& rule) {
   return Audits(model::DecodeSettings(spec), model::DecodeRule(rule));

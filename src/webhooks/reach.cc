@@ -10,6 +10,7 @@
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "match/match_resources.h"
+#include "model/cel_spec.h"
 #include "model/policy.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/classic/match.h"
@@ -103,7 +104,7 @@ Selected OfResourceRule(const Value& written, const Value& constraints) {
   out.names = rule.resource_names;
   out.namespaces = NamesSelectedBy(doc::Member(constraints, "namespaceSelector"));
   out.operations = rule.operations;
-  out.is_exact = constraints.StringAt("matchPolicy") == "Exact";
+  out.is_exact = model::Constraints(constraints).is_exact();
   if (rule.groups.size() * rule.versions.size() * rule.resources.size() > kMaxKinds) return out;
   for (const std::string& group : rule.groups) {
     for (const std::string& version : rule.versions) {
@@ -118,7 +119,7 @@ Selected OfResourceRule(const Value& written, const Value& constraints) {
 bool IsExcluded(const Value& written, const Value& constraints) {
   const match::Rule rule = match::Rule::FromValue(written);
   return std::ranges::any_of(
-      doc::Items(constraints, "excludeResourceRules"), [&](const Value& one) {
+      model::Constraints(constraints).excluded_rules(), [&](const Value& one) {
         const match::Rule exclusion = match::Rule::FromValue(one);
         return exclusion.resource_names.empty() && IsCovered(rule, exclusion);
       });
@@ -342,20 +343,19 @@ Reach ReachOf(const Value& policy, const Installation& installation) {
   const Value* metadata = doc::Member(policy, "metadata");
   if (kind == nullptr || spec == nullptr || metadata == nullptr || SkipsAdmission(*spec) ||
       !(kind->validates() || kind->verb == policy::Verb::kMutate) ||
-      doc::Member(*spec, "targetMatchConstraints") != nullptr)
+      model::CelSpec(*spec).targets())
     return {};
   const ReachFinder finder(installation, *kind, metadata->StringAt("namespace"));
   const std::string title = std::string(kind->name) + " " + std::string(metadata->StringAt("name"));
   Reach out;
   UnreachableReasons whole;
   std::vector<Selected> all;
-  if (const Value* constraints = doc::Member(*spec, "matchConstraints")) {
-    for (const Value& rule : doc::Items(*constraints, "resourceRules")) {
-      whole.Add(IsExcluded(rule, *constraints)
-                    ? "its excludeResourceRules cover its rule"
-                    : finder.OfSelected(all.emplace_back(OfResourceRule(rule, *constraints)),
-                                        kind->verb == policy::Verb::kMutate));
-    }
+  const model::Constraints constraints = model::CelSpec(*spec).constraints();
+  for (const Value& rule : constraints.rules()) {
+    whole.Add(IsExcluded(rule, constraints.written())
+                  ? "its excludeResourceRules cover its rule"
+                  : finder.OfSelected(all.emplace_back(OfResourceRule(rule, constraints.written())),
+                                      kind->verb == policy::Verb::kMutate));
   }
   const std::vector<model::Rule> rules = model::DecodePolicy(*spec).rules;
   for (std::size_t i = 0; i < rules.size(); ++i) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <initializer_list>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -13,6 +14,7 @@
 #include "doc/edit.h"
 #include "engine/policy_set.h"
 #include "engine/spec_cost.h"
+#include "model/cel_spec.h"
 #include "model/exception.h"
 #include "policy/common/field_errors.h"
 #include "policy/common/kinds.h"
@@ -43,7 +45,7 @@ Value InWatchedVersion(const Value& object, base::Arena& arena) {
 // lacks.
 void CheckConditionNames(const Value& spec, base::Arena& arena, policy::FieldErrors& errors) {
   doc::ListBuilder conditions;
-  for (const Value& condition : doc::Items(spec, "matchConditions")) {
+  for (const Value& condition : model::CelSpec(spec).match_conditions()) {
     if (!condition.is_map()) continue;
     conditions.Add(doc::WithEntry(arena, condition, "expression", Value::String("true")));
   }
@@ -71,8 +73,8 @@ base::ErrorList WebhookFieldErrors(const Value& object, base::Arena& arena) {
     policy::native::ValidateLabelSelector(doc::MapAt(constraints, name), policy::Child(kPath, name),
                                           errors);
   }
-  const bool has_webhook = kind->verb != policy::Verb::kDelete &&
-                           policy::kyverno::IsEnabled(doc::MapAt(spec, "evaluation"), "admission");
+  const bool has_webhook =
+      kind->verb != policy::Verb::kDelete && model::CelSpec(spec).on_admission();
   if (!has_webhook) return errors.list();
   const auto rules = doc::Items(constraints, "resourceRules");
   for (std::size_t i = 0; i < rules.size(); ++i) {
@@ -110,7 +112,8 @@ std::vector<std::string> DetailedWarnings(const policy::LoadReport& compatible,
                                           std::string_view denial) {
   std::vector<std::string> warnings = compatible.warnings;
   // Drop these warnings, because the strict load decides which fields are unknown.
-  std::erase_if(warnings, [](const auto& text) { return text.starts_with("unknown field "); });
+  const std::set<std::string> unknown(std::from_range, compatible.unknown_field_warnings);
+  std::erase_if(warnings, [&unknown](const auto& text) { return unknown.contains(text); });
   for (const base::Error& error : strict.errors) {
     const std::string line = DiagnosticLine(error);
     if (!denial.contains(line)) warnings.push_back(line);

@@ -5,6 +5,7 @@
 
 #include "analysis/analysis.h"
 #include "doc/path.h"
+#include "model/cel_spec.h"
 #include "policy/common/kinds.h"
 #include "schema/schema.h"
 #include "world/api_path.h"
@@ -104,13 +105,12 @@ void PolicyReads::AddPolicy(const input::Document& document, const policy::LoadR
     any_param_ = any_param_ || param.name.empty();
     param_names_.emplace(param.name);
   }
-  if (const Value* kind = doc::LookupKeys(document.root, {"spec", "paramKind"});
-      kind != nullptr && kind->is_map()) {
-    AddParam(kind->StringAt("apiVersion"), kind->StringAt("kind"), reader);
+  const auto spec = model::CelSpec::Of(document.root);
+  if (const Value kind = spec.param_kind(); kind.is_map()) {
+    AddParam(kind.StringAt("apiVersion"), kind.StringAt("kind"), reader);
   }
-  if (const Value* ref = doc::LookupKeys(document.root, {"spec", "paramRef"});
-      ref != nullptr && ref->is_map()) {
-    const std::string_view name = ref->StringAt("name");
+  if (const Value ref = spec.param_ref(); ref.is_map()) {
+    const std::string_view name = ref.StringAt("name");
     any_param_ = any_param_ || name.empty();
     if (!name.empty()) param_names_.emplace(name);
   }

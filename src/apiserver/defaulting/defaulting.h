@@ -15,6 +15,7 @@
 #include <string_view>
 #include <vector>
 
+#include "apiserver/warning.h"
 #include "base/arena.h"
 #include "doc/value.h"
 #include "schema/schema.h"
@@ -37,7 +38,7 @@ struct DefaultOptions {
   // The current time (RFC 3339) for defaults that are time stamps; empty: they are left out.
   std::string_view now;
   // Receives the server's warnings: `unknown field "spec.foo"`. May be null.
-  std::vector<std::string>* warnings = nullptr;
+  std::vector<Warning>* warnings = nullptr;
 };
 
 // The object with defaults. Kinds that `types` does not know are returned as they are, as are parts

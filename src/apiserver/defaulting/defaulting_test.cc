@@ -127,15 +127,16 @@ TEST(Default, IsIdempotentAndThenSharesEverything) {
 
 TEST(Default, WarnsOfUnknownFieldsByPath) {
   base::Arena arena;
-  std::vector<std::string> warnings;
+  std::vector<Warning> warnings;
   DefaultOptions options;
   options.warnings = &warnings;
   Default(Json(arena, R"({"apiVersion":"v1","kind":"Pod","metadata":{"name":"a"},"foo":1,
            "spec":{"containers":[{"name":"c"},{"name":"d","imagePolicy":"x"}]}})"),
           schema::TypeTable::Builtin(), arena, options);
   ASSERT_EQ(warnings.size(), 2U);
-  EXPECT_EQ(warnings[0], "unknown field \"foo\"");
-  EXPECT_EQ(warnings[1], "unknown field \"spec.containers[1].imagePolicy\"");
+  EXPECT_EQ(warnings[0].text, "unknown field \"foo\"");
+  EXPECT_EQ(warnings[1].unknown_field, "spec.containers[1].imagePolicy");
+  EXPECT_EQ(warnings[1].text, "unknown field \"spec.containers[1].imagePolicy\"");
 }
 
 TEST(Default, CustomResources) {

@@ -284,17 +284,17 @@ doc::Value ZeroValue(Workspace& workspace, const schema::Schema& schema) {
 }
 
 void WarnUnknownField(Workspace& workspace, std::string_view name) {
-  std::string text = "unknown field \"";
+  std::string path;
   for (const PathStep& step : workspace.path) {
     if (step.name.empty()) {
-      text.pop_back();
-      text += "[" + std::to_string(step.index) + "].";
+      if (!path.empty()) path.pop_back();
+      path += "[" + std::to_string(step.index) + "].";
     } else {
-      text.append(step.name).push_back('.');
+      path.append(step.name).push_back('.');
     }
   }
-  text.append(name).push_back('"');
-  workspace.warnings->push_back(std::move(text));
+  path.append(name);
+  workspace.warnings->push_back({"unknown field \"" + path + "\"", path});
 }
 
 namespace {

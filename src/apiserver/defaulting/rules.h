@@ -19,6 +19,7 @@
 #include <string_view>
 #include <vector>
 
+#include "apiserver/warning.h"
 #include "base/arena.h"
 #include "doc/value.h"
 #include "schema/schema.h"
@@ -37,7 +38,7 @@ struct Workspace {
   std::string_view now;                // RFC 3339; empty: time stamps are not added
   bool stored = false;                 // empty lists and maps are null
   bool rules = true;                   // run any rules (off: the bare zero values)
-  std::vector<std::string>* warnings = nullptr;
+  std::vector<Warning>* warnings = nullptr;
   std::vector<PathStep> path;
   std::vector<doc::MapEntry> entries;
   std::vector<std::uint32_t> hashes;

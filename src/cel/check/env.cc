@@ -16,6 +16,12 @@ doc::Value CallContext::Error(std::string_view message) {
   return doc::Value::Error(arena.New<doc::ErrorRep>(base::JoinShortened(arena, {message})));
 }
 
+doc::Value CallContext::InternalError(std::string_view detail) {
+  auto* error = arena.New<doc::ErrorRep>(base::JoinShortened(arena, {"internal error: ", detail}));
+  error->kind = kErrorInternal;
+  return doc::Value::Error(error);
+}
+
 namespace {
 
 // Type identifiers of the language itself: every environment has them.

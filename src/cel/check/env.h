@@ -33,6 +33,11 @@
 
 namespace portcullis::cel {
 
+// Kinds of ErrorRep::kind beyond the ordinary.
+inline constexpr std::uint32_t kErrorCostLimit = 1;
+inline constexpr std::uint32_t kErrorInterrupted = 2;
+inline constexpr std::uint32_t kErrorInternal = 3;
+
 class EvalHost;     // what functions may ask of the outside (cel/eval/host.h)
 struct EnvOptions;  // switches of the environment (cel/check/env.h)
 
@@ -46,6 +51,8 @@ struct CallContext {
 
   // An error value with this message (copied into the arena).
   doc::Value Error(std::string_view message);
+  // An error where cel-go panics. It ends the evaluation, so `||` and `&&` do not absorb it.
+  doc::Value InternalError(std::string_view detail);
   doc::Value NoSuchOverload() { return Error("no such overload"); }
   doc::Value String(std::string_view text) { return doc::MakeString(arena, text); }
   doc::Value OptionalOf(const doc::Value& value) {

@@ -17,10 +17,6 @@
 
 namespace portcullis::cel {
 
-// Kinds of ErrorRep::kind beyond the ordinary.
-inline constexpr std::uint32_t kErrorCostLimit = 1;
-inline constexpr std::uint32_t kErrorInterrupted = 2;
-
 // One evaluation, on the stack of one thread. It takes memory from the arena only.
 class Evaluator {
  public:
@@ -116,7 +112,7 @@ class Evaluator {
     return stop_;
   }
   static bool IsInternal(const doc::Value& value) {
-    return value.is_error() && value.error()->message.starts_with("internal error: ");
+    return value.is_error() && value.error()->kind == kErrorInternal;
   }
   bool stopped() const { return stop_.is_error(); }
 

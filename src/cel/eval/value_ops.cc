@@ -319,8 +319,8 @@ Value In(CallContext& context, const Value& element, const Value& container) {
 }
 
 Value UnhashableKey(CallContext& context, const Value& key) {
-  return context.Error("internal error: runtime error: hash of unhashable type " +
-                       std::string(GoTypeName(key)));
+  return context.InternalError("runtime error: hash of unhashable type " +
+                               std::string(GoTypeName(key)));
 }
 
 const Value* FindMapKey(const Value& map, const Value& key) {

@@ -165,9 +165,9 @@ namespace {
 
 // What a list element that is no object gives: the library has no other answer.
 Value NotAnObject(CallContext& context, const Value& element) {
-  return context.Error("internal error: interface conversion: interface {} is " +
-                       std::string(kyverno::GoNativeName(element)) +
-                       ", not map[interface {}]interface {}");
+  return context.InternalError("interface conversion: interface {} is " +
+                               std::string(kyverno::GoNativeName(element)) +
+                               ", not map[interface {}]interface {}");
 }
 
 // A key that is no string, or null.

@@ -33,10 +33,10 @@ struct Frame {
 Value NoListerError(CallContext& context, const Value& value) {
   const bool has_add = value.is_string() || value.tag() == Tag::kBytes || value.is_number() ||
                        value.tag() == Tag::kDuration || value.tag() == Tag::kTimestamp;
-  std::string text = "internal error: interface conversion: ";
+  std::string text = "interface conversion: ";
   text.append(GoTypeName(value)).append(" is not traits.Lister: missing method ");
   text.append(has_add ? "Contains" : "Add");
-  return context.Error(text);
+  return context.InternalError(text);
 }
 
 // The failure of a function with the list trait on another kind (docs/spec/cel.md 9.5).

@@ -75,6 +75,9 @@ enum class Macros : std::uint8_t {
 // Parses an expression of any environment, for code that analyses it without running it. Returns
 // false if the expression has a syntax error.
 bool ParseAny(std::string_view source, Ast& ast, Macros macros = Macros::kBinding);
+inline bool ParseWithAllMacros(std::string_view source, Ast& ast) {
+  return ParseAny(source, ast, Macros::kKyverno);
+}
 
 }  // namespace portcullis::cel
 

@@ -16,6 +16,7 @@
 #include "doc/edit.h"
 #include "engine/policy_set.h"
 #include "input/document_stream.h"
+#include "model/cel_spec.h"
 #include "pipeline/inputs/diagnostics.h"
 #include "report/output.h"
 #include "world/builder.h"
@@ -161,7 +162,7 @@ class AutogenRun {
     }
     for (const autogen::Variant& variant : generated.variants) {
       out += "  " + style_.Bold(variant.key) + ": " + KindsOf(variant.targets) + "\n";
-      if (variant.spec.Find("matchConstraints") == nullptr) {
+      if (!model::CelSpec(variant.spec).constraints()) {
         out += "    matches nothing: the Pod rule has no operations\n";
       }
       for (const Note& note : variant.notes) out += NoteText(note);

@@ -18,6 +18,7 @@
 #include "doc/accessors.h"
 #include "mistakes/policy_check.h"
 #include "mistakes/subresource_selectors.h"
+#include "model/cel_spec.h"
 #include "pipeline/inputs/inputs.h"
 #include "webhooks/dispatch.h"
 #include "webhooks/simulated.h"
@@ -149,7 +150,7 @@ class CheckCheckRun {
   void CheckBinding(const input::Document& document) {
     const Value* name = doc::LookupKeys(document.root, {"spec", "policyName"});
     if (name == nullptr || !name->is_string()) return;
-    const bool has_ref = doc::LookupKeys(document.root, {"spec", "paramRef"}) != nullptr;
+    const bool has_ref = !model::CelSpec::Of(document.root).param_ref().is_null();
     for (const world::PolicySource& source : sources()) {
       const input::Document& policy = source.document;
       if (policy.role != input::DocumentRole::kNativePolicy || policy.name() != name->as_string() ||
@@ -157,7 +158,7 @@ class CheckCheckRun {
         continue;
       }
       WarnOfFields(document, mistakes::FindSelectorsOnSubresources(document.root, policy.root));
-      const bool has_kind = doc::LookupKeys(policy.root, {"spec", "paramKind"}) != nullptr;
+      const bool has_kind = !model::CelSpec::Of(policy.root).param_kind().is_null();
       if (has_ref && !has_kind) {
         Warn(document, {"spec", "paramRef"},
              "the policy has no paramKind: requests will fail with a configuration error");

@@ -4,6 +4,7 @@
 #include "cli/commands/test_command.h"
 #include "doc/accessors.h"
 #include "doc/edit.h"
+#include "model/cel_spec.h"
 #include "policy/common/family.h"
 
 namespace portcullis::cli {
@@ -223,15 +224,13 @@ bool RecordsEmpty(const input::Document& policy) {
   if (kind->family == policy::Family::kNative) return kind->verb == policy::Verb::kValidate;
   if (kind->verb == policy::Verb::kVerifyImages) return true;
   if (kind->verb == policy::Verb::kGenerate || kind->verb == policy::Verb::kDelete) return false;
-  const Value* constraints = doc::LookupKeys(policy.root, {"spec", "matchConstraints"});
-  if (constraints == nullptr || !constraints->is_map()) return true;
-  const Value* rules = constraints->Find("resourceRules");
-  if (rules == nullptr || !rules->is_list() || rules->size() != 1) return true;
-  const Value& rule = rules->as_list().front();
+  const model::Constraints constraints = model::CelSpec::Of(policy.root).constraints();
+  if (constraints.rules().size() != 1) return true;
+  const Value& rule = constraints.rules().front();
   return !TestChecksIsEmptyMember(rule.Find("resourceNames")) ||
-         !TestChecksIsEmptyMember(constraints->Find("excludeResourceRules")) ||
-         !TestChecksIsEmptyMember(constraints->Find("namespaceSelector")) ||
-         !TestChecksIsEmptyMember(constraints->Find("objectSelector"));
+         !constraints.excluded_rules().empty() ||
+         !TestChecksIsEmptyMember(constraints.written().Find("namespaceSelector")) ||
+         !TestChecksIsEmptyMember(constraints.written().Find("objectSelector"));
 }
 
 std::string_view MissingWork(const input::Document& policy) {

@@ -17,7 +17,9 @@
 #include "doc/accessors.h"
 #include "doc/edit.h"
 #include "json/json.h"
+#include "model/cel_spec.h"
 #include "model/exception.h"
+#include "model/policy.h"
 #include "policy/kyverno/cel/load.h"
 #include "policy/kyverno/common/literals.h"
 #include "webhooks/housekeeping.h"
@@ -28,7 +30,7 @@ namespace {
 
 using doc::BoolAt;
 using doc::Value;
-using policy::kyverno::IsEnabled;
+
 using policy::kyverno::SpecOf;
 using FieldNames = std::initializer_list<std::string_view>;
 
@@ -67,7 +69,7 @@ class OwnedObjects : policy::kyverno::DocumentLiterals {
     const std::string name =
         NativeName(owner_.StringAt("kind"), doc::MapAt(owner_, "metadata").StringAt("name"));
     doc::MapBuilder spec(WithoutHousekeeping(SpecOf(form.objects[0])));
-    spec.Set("failurePolicy", Text(SpecOf(source).StringAt("failurePolicy", "Fail")));
+    spec.Set("failurePolicy", Text(model::CelSpec::Of(source).failure_policy()));
     CopyFields(cel, {"paramKind"}, spec);
     doc::MapBuilder binding(SpecOf(form.objects[1]));
     binding.Set("policyName", Text(name));
@@ -81,9 +83,9 @@ class OwnedObjects : policy::kyverno::DocumentLiterals {
   // denies those requests, so the native policy must not deny them either.
   Value WithoutHousekeeping(const Value& spec) const {
     std::vector<match::Rule> rules;
-    for (const Value& rule : doc::Items(doc::MapAt(spec, "matchConstraints"), "resourceRules"))
+    for (const Value& rule : model::CelSpec(spec).constraints().rules())
       rules.push_back(match::Rule::FromValue(rule));
-    doc::ListBuilder conditions(Value::List(doc::Items(spec, "matchConditions")));
+    doc::ListBuilder conditions(Value::List(model::CelSpec(spec).match_conditions()));
     if (const std::string spared = webhooks::NeverDeniedAmong(rules).condition; !spared.empty()) {
       conditions.Add(Object({{"name", Text("portcullis/not-housekeeping")},
                              {"expression", Text("!(" + spared + ")")}}));
@@ -123,10 +125,10 @@ class ClassicTranslator : policy::kyverno::DocumentLiterals {
 
   NativeForm Run(std::span<const Value> attached) {
     const Value cel = doc::MapAt(doc::MapAt(rule_, "validate"), "cel");
-    const Value webhook = doc::MapAt(source_, "webhookConfiguration");
+    const model::Settings settings = model::DecodeSettings(source_);
     CheckFields();
     AddConditions(doc::Items(rule_, "celPreconditions"));
-    AddConditions(doc::Items(webhook, "matchConditions"));
+    AddConditions(settings.request_conditions.items());
     AddMatch();
     AddExclusions(doc::MapAt(rule_, "exclude"), "exclude");
     for (const Value& document : attached) {
@@ -138,11 +140,9 @@ class ClassicTranslator : policy::kyverno::DocumentLiterals {
     constraints_.Set("resourceRules", Written(matched_));
     constraints_.Set("excludeResourceRules", Written(excluded_));
     doc::MapBuilder spec(Object(
-        {{"failurePolicy",
-          Text(webhook.StringAt("failurePolicy", source_.StringAt("failurePolicy", "Fail")))},
+        {{"failurePolicy", Text(settings.ignores_errors ? "Ignore" : "Fail")},
          {"evaluation",
-          Object({{"admission",
-                   Object({{"enabled", Value::Bool(BoolAt(source_, "admission", true))}})}})},
+          Object({{"admission", Object({{"enabled", Value::Bool(settings.on_admission)}})}})},
          {"matchConstraints", constraints_.Build(arena())},
          {"matchConditions", conditions_.Build(arena())},
          {"validations", Value::List(doc::Items(cel, "expressions"))},
@@ -379,9 +379,8 @@ std::string StaleNativePolicyWarning(const Value& policy) {
 
 bool AsksForNativePolicy(const Value& policy) {
   const std::string_view kind = policy.StringAt("kind");
-  const Value settings = doc::MapAt(SpecOf(policy), "autogen");
-  if (kind == "ValidatingPolicy") return IsEnabled(settings, "validatingAdmissionPolicy", false);
-  if (kind == "MutatingPolicy") return IsEnabled(settings, "mutatingAdmissionPolicy", false);
+  if (kind == "ValidatingPolicy") return model::CelSpec::Of(policy).wants_native_validation();
+  if (kind == "MutatingPolicy") return model::CelSpec::Of(policy).wants_native_mutation();
   return kind == "ClusterPolicy" &&
          std::ranges::any_of(doc::Items(SpecOf(policy), "rules"), [](const Value& rule) {
            return BoolAt(doc::MapAt(doc::MapAt(rule, "validate"), "cel"), "generate", false);

@@ -10,6 +10,7 @@
 #include "controllers/requirements/requirement_list.h"
 #include "doc/accessors.h"
 #include "doc/path.h"
+#include "model/cel_spec.h"
 #include "model/policy.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/cel/load.h"
@@ -20,7 +21,6 @@ namespace portcullis::controllers {
 namespace {
 
 using doc::Value;
-using policy::kyverno::IsEnabled;
 
 std::string KindWithVersion(std::string_view api_version, std::string_view kind) {
   return std::string(api_version).append(api_version.empty() ? "" : "/").append(kind);
@@ -72,7 +72,7 @@ class RuleRequirements {
       const std::string field =
           path + (decoded.generate.has_loops ? ".generate.foreach" : ".generate.");
       for (const model::Generation& part : decoded.generate.parts())
-        AddGeneration(part, doc::BoolAt(decoded.generate.value, "synchronize"), field);
+        AddGeneration(part, decoded.generate.synchronizes, field);
     }
     for (const model::Field& target : decoded.targets) {
       const std::string_view name = target.value.StringAt("name");
@@ -92,11 +92,12 @@ class RuleRequirements {
       AddTriggerReads(Matched(match));
       AddLookUps(controller);
     } else {
-      if (with_reports && doc::BoolAt(spec_, "background", true))
+      if (with_reports && model::DecodeSettings(spec_).in_background)
         AddWatches(kReportsController, Matched(match));
       if (SetsTtl(rule_)) AddTtl(Matched(match));
       AddLookUpsOfAdmission();
-      if (const Value kind = doc::MapAt(decoded.validate.cel.value, "paramKind"); kind.size() != 0)
+      if (const Value kind = model::CelSpec(decoded.validate.cel.value).param_kind();
+          kind.is_map() && kind.size() != 0)
         out_.AddParameters(KindOfTarget(kind));
     }
     // A rule for signed manifests needs no registry, because the signature is in the object itself.
@@ -104,18 +105,18 @@ class RuleRequirements {
   }
 
   void AddDocument(bool with_reports) {
-    const Value evaluation = doc::MapAt(spec_, "evaluation");
+    const model::CelSpec spec(spec_);
     if (rule_.type == analysis::Type::kDelete) {
       AddCleanup();
     } else if (rule_.type == analysis::Type::kGenerate) {
-      AddGeneratingPolicy(IsEnabled(evaluation, "synchronize", false));
+      AddGeneratingPolicy(spec.synchronizes());
     } else {
       const bool has_targets = !rule_.written.empty() || !rule_.products.empty();
-      if (IsEnabled(evaluation, "mutateExisting", false)) AddMutatingPolicy(has_targets);
+      if (spec.mutates_existing()) AddMutatingPolicy(has_targets);
       if (!has_targets) AddLookUpsOfAdmission();
-      if (!has_targets && SetsTtl(rule_)) AddTtl(Constrained("matchConstraints"));
+      if (!has_targets && SetsTtl(rule_)) AddTtl(Constrained());
       if (with_reports && !policy::kyverno::ReportedResources(rule_.document).empty())
-        AddWatches(kReportsController, Constrained("matchConstraints"));
+        AddWatches(kReportsController, Constrained());
     }
     out_.AddOutside(rule_.outside, /*uses_registry=*/true);
   }
@@ -125,8 +126,8 @@ class RuleRequirements {
     if (rule_.type != analysis::Type::kValidate ||
         labels.StringAt("reports.kyverno.io/enabled") != "true")
       return;
-    AddWatches(kReportsController, Constrained("matchConstraints"));
-    if (const Value kind = doc::MapAt(spec_, "paramKind"); kind.size() != 0) {
+    AddWatches(kReportsController, Constrained());
+    if (const Value kind = model::CelSpec(spec_).param_kind(); kind.is_map() && kind.size() != 0) {
       for (const Permission& one : out_.OfKind(KindOfTarget(kind)))
         out_.AddRule(kReportsController, one, {"get", "list"});
     }
@@ -147,9 +148,10 @@ class RuleRequirements {
 
   // Returns the resources of the spec's `field`, such as matchConstraints, as permissions without
   // verbs.
-  std::vector<Permission> Constrained(std::string_view field) {
+  std::vector<Permission> Constrained() { return Constrained(model::CelSpec(spec_).constraints()); }
+  static std::vector<Permission> Constrained(const model::Constraints& constraints) {
     std::vector<Permission> out;
-    for (const KindResource& one : policy::kyverno::ResourcesOfRules(doc::MapAt(spec_, field)))
+    for (const KindResource& one : policy::kyverno::ResourcesOfRules(constraints))
       out.push_back({.resource = one, .verbs = {}, .kind = one.resource});
     return out;
   }
@@ -227,7 +229,7 @@ class RuleRequirements {
       out_.AddRule(kGenerateController, objects, {"get", "create"});
     }
     objects.field.clear();
-    if (doc::BoolAt(spec_, "useServerSideApply"))
+    if (model::CelSpec(spec_).uses_server_side_apply())
       out_.AddRule(kGenerateController, objects, {"patch"});
     AddConsequences(kGenerateController, objects);
   }
@@ -256,8 +258,8 @@ class RuleRequirements {
   // policies have no `field`, and only lead to warnings.
   void AddGeneratingPolicy(bool synchronizes) {
     out_.AddController(kGenerateController);
-    AddWatches(kGenerateController, Constrained("matchConstraints"));
-    AddTriggerReads(Constrained("matchConstraints"));
+    AddWatches(kGenerateController, Constrained());
+    AddTriggerReads(Constrained());
     for (const analysis::Objects& objects : rule_.written) {
       for (Permission& one : Named(objects)) AddGenerated(std::move(one), synchronizes);
     }
@@ -266,10 +268,10 @@ class RuleRequirements {
 
   void AddMutatingPolicy(bool has_targets) {
     out_.AddController(kMutateController);
-    AddWatches(kMutateController, Constrained("matchConstraints"));
-    AddTriggerReads(Constrained("matchConstraints"));
+    AddWatches(kMutateController, Constrained());
+    AddTriggerReads(Constrained());
     const std::vector<Permission> targets =
-        Constrained(has_targets ? "targetMatchConstraints" : "matchConstraints");
+        has_targets ? Constrained(model::CelSpec(spec_).targets()) : Constrained();
     for (const Permission& one : targets) AddTarget(one, /*is_listed=*/rule_.written.empty());
     AddLookUps(kMutateController);
     if (!targets.empty()) return;
@@ -281,7 +283,7 @@ class RuleRequirements {
   void AddCleanup() {
     constexpr std::size_t kMaxNames = 32;
     out_.AddController(kCleanupController);
-    std::vector<Permission> deleted = Constrained("matchConstraints");
+    std::vector<Permission> deleted = Constrained();
     for (const Value& filter : FiltersOf(doc::MapAt(spec_, "match"))) {
       const Value resources = doc::MapAt(filter, "resources");
       std::vector<std::string> names = doc::StringsAt(resources, "names");

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "cel/syntax/key_selection.h"
+#include "cel/syntax/access.h"
 #include "cel/syntax/parser.h"
 
 namespace portcullis::convert {
@@ -100,8 +100,8 @@ std::string WithReferencesChanged(const std::string& expression,
   std::map<cel::ExprId, std::string_view> keys;
   for (cel::ExprId id = 1; id < ast.size(); ++id) {
     if (const cel::Expr& e = ast.node(id); e.kind == cel::ExprKind::kSelect) fields[e.target] = id;
-    if (const auto selection = cel::KeySelectionOf(ast, ast.node(id)))
-      keys[selection->operand] = selection->key;
+    if (const auto access = cel::AccessOf(ast, ast.node(id)); access && access->key)
+      keys[access->owner] = *access->key;
   }
   std::map<std::uint32_t, cel::ExprId, std::greater<>> names;  // from the end of the text
   for (cel::ExprId id = 1; id < ast.size(); ++id) {

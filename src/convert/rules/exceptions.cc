@@ -14,6 +14,7 @@
 #include "convert/tree/simplify.h"
 #include "doc/accessors.h"
 #include "model/exception.h"
+#include "model/policy.h"
 #include "policy/kyverno/common/exception_scope.h"
 #include "policy/kyverno/common/exempt_containers.h"
 #include "policy/kyverno/common/ttl.h"
@@ -180,8 +181,8 @@ std::vector<Value> ConvertException(const Value& exception, const Source& source
         arena, {{"name", doc::MakeString(arena, prefix + draft.name)},
                 {"kind", doc::MakeString(arena, KindOf(draft, source))}}));
   }
-  if (!groups.empty() && !BoolAt(spec, "background", true) &&
-      BoolAt(source.spec, "background", true))
+  if (!groups.empty() && !model::DecodeSettings(spec).in_background &&
+      source.settings.in_background)
     job.Differs(difference::kExceptionsInScans);
   const bool is_alone =
       groups.size() == 1 && std::ranges::all_of(decoded.references, [&](const auto& reference) {

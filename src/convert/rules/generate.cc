@@ -17,6 +17,7 @@
 #include "convert/tree/simplify.h"
 #include "doc/accessors.h"
 #include "json/json.h"
+#include "model/cel_spec.h"
 #include "model/field_names.h"
 #include "policy/kyverno/classic/match.h"
 
@@ -193,7 +194,7 @@ class GenerationTranslator {
 std::vector<Expr> GenerationsOf(const model::Generation& generate, const Source& source,
                                 const Scope& scope) {
   const Job::Place place(scope.job(), "generate");
-  const bool synchronizes = BoolAt(generate.value, "synchronize", false);
+  const bool synchronizes = generate.synchronizes;
   if (!generate.has_loops) {
     const GenerationTranslator one(generate.value, synchronizes, source, scope);
     return {FailingIf(one.Error(), one.Apply())};
@@ -226,7 +227,7 @@ bool HasConditionOnRequest(const Value& spec) {
   constexpr std::string_view kOfRequest[] = {"oldObject",         "request/oldObject",
                                              "request/operation", "request/userInfo",
                                              "request/options",   "request/dryRun"};
-  for (const Value& condition : doc::Items(spec, "matchConditions")) {
+  for (const Value& condition : model::CelSpec(spec).match_conditions()) {
     for (const std::string& path : analysis::PathsOfCel(condition.StringAt("expression"))) {
       if (std::ranges::any_of(kOfRequest, std::bind_front(analysis::IsWithin, path))) return true;
     }
@@ -288,12 +289,11 @@ void ConvertGenerate(const Rule& written, const Source& source, Job& job, Drafts
   RequireCrds(rule.selection.resources, job);
   if (job.refusal()) return;
   base::Arena& arena = job.arena();
-  const Value generate = MapAt(rule.body, "generate");
   const Scope scope = ScopeOf(rule, source, job);
   const Applicability when = ApplicabilityOf(rule, source, scope);
   SpecWriter writer(rule.selection, source, job);
   Expr rest = writer.RequireSelection(when);
-  const bool synchronizes = BoolAt(generate, "synchronize", false);
+  const bool synchronizes = rule.decoded.generate.synchronizes;
   Verdict preconditions = when.preconditions;
   if (!IsFalse(Simplify(preconditions.error, when.selected())))
     job.Differs(synchronizes ? difference::kFailingTriggers : difference::kSkippedTriggers);
@@ -309,36 +309,31 @@ void ConvertGenerate(const Rule& written, const Source& source, Job& job, Drafts
         arena,
         {{"expression", writer.Write(FailingIf(preconditions.error, generation), Type::kBool)}}));
   }
-  const bool orphans = BoolAt(generate, "orphanDownstreamOnPolicyDelete", false);
-  const bool is_retroactive =
-      BoolAt(generate, "generateExisting",
-             BoolAt(source.spec, "generateExisting",
-                    BoolAt(source.spec, "generateExistingOnPolicyUpdate", false)));
+  const bool orphans = rule.decoded.generate.orphans;
+  const bool is_retroactive = source.settings.RunsOnExisting(rule.decoded);
   // A classic rule keeps its clones when the policy is deleted, so the new policy must orphan them.
   const bool has_clones = std::ranges::any_of(rule.decoded.generate.parts(), IsClone);
   const Value evaluation = MapWithoutEmptyContainers(
-      arena, {{"admission", Switch(arena, BoolAt(source.spec, "admission", true), true)},
+      arena, {{"admission", Switch(arena, source.settings.on_admission, true)},
               {"synchronize", Switch(arena, synchronizes, false)},
               {"generateExisting", Switch(arena, is_retroactive, false)},
               {"orphanDownstreamOnPolicyDelete",
                Switch(arena, orphans || (synchronizes && has_clones), false)},
               {"skipBackgroundRequests",
-               BoolAt(rule.body, "skipBackgroundRequests", true) ? Value() : Value::Bool(false)}});
+               rule.decoded.skips_background_requests ? Value() : Value::Bool(false)}});
   const SpecWriter::Members head{
       {"evaluation", evaluation},
       {"useServerSideApply", doc::FieldAt(source.spec, "useServerSideApply")}};
   out.push_back(writer.MakeDraft("GeneratingPolicy", "", {rule},
                                  writer.Finish(MapAt(rule.body, "match"), head,
                                                {{"generate", doc::MakeList(arena, generations)}})));
-  if (synchronizes && BoolAt(source.spec, "admission", true))
+  if (synchronizes && source.settings.on_admission)
     RequireSameDeletions(rule, out.back().spec, source, scope);
 }
 
 namespace {
 
-bool IsSynchronized(const Draft& draft) {
-  return BoolAt(MapAt(draft.rules[0].body, "generate"), "synchronize", false);
-}
+bool IsSynchronized(const Draft& draft) { return draft.rules[0].decoded.generate.synchronizes; }
 
 // Returns a JSON Patch that sets `orphanDownstreamOnPolicyDelete` in the rules of `drafts`. Its
 // `test` operations make it fail, instead of changing the wrong rule, if the stored policy has
@@ -451,7 +446,7 @@ std::vector<std::string> HandOverSteps(const Drafts& drafts, std::span<const Val
   for (const Draft* draft : synchronized) out.push_back("   " + RelabelCommand(*draft, source));
   step("Apply " + names + ".");
   if (std::ranges::any_of(synchronized, [](const Draft* one) {
-        return !BoolAt(MapAt(MapAt(one->spec, "evaluation"), "generateExisting"), "enabled", false);
+        return !model::CelSpec(one->spec).generates_existing();
       }))
     out.back() +=
         " A new policy follows an object from the next write of its trigger, or at once with "

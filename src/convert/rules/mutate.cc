@@ -435,7 +435,7 @@ void ConvertMutateExisting(const Rule& written, const Source& source, Job& job, 
     SpecWriter::Members head = writer.Settings(false);
     head.back().second =
         doc::WithEntry(arena, head.back().second, "mutateExisting", Switch(arena, true, false));
-    if (!BoolAt(rule.body, "skipBackgroundRequests", true)) {
+    if (!rule.decoded.skips_background_requests) {
       head.back().second =
           doc::WithEntry(arena, head.back().second, "skipBackgroundRequests", Value::Bool(false));
     }

@@ -9,6 +9,7 @@
 #include "convert/rules/checks.h"
 #include "convert/rules/documents.h"
 #include "doc/accessors.h"
+#include "model/cel_spec.h"
 #include "podsecurity/policies.h"
 #include "yaml/yaml.h"
 
@@ -96,7 +97,7 @@ struct PodHolders {
 class ControlVariables {
  public:
   ControlVariables(const Value& spec, const PodHolders& holders, View view) : view_(view) {
-    for (const Value& variable : doc::Items(spec, "variables")) {
+    for (const Value& variable : model::CelSpec(spec).variables()) {
       const std::string name(variable.StringAt("name"));
       Set(name, name == "annotations" ? Annotations(holders)
                 : name == "spec"      ? Bound(holders.Spec())
@@ -195,7 +196,7 @@ std::vector<Check> PodSecurityChecks(const Value& settings, const Selection& sel
     ControlVariables variables(MapAt(policy, "spec"), PodHolders(selection), view);
     if (covers_pod || !images.empty())
       variables.Exclude(images, covers_pod, "Checked" + std::to_string(++excluded));
-    for (const Value& validation : doc::Items(MapAt(policy, "spec"), "validations")) {
+    for (const Value& validation : model::CelSpec::Of(policy).validations()) {
       const std::string text(validation.StringAt("expression"));
       if (covers_pod && !ControlVariables::IsAboutContainers(text)) continue;
       out.push_back({Not(variables.Bound(text)), Bool(false), nullptr,

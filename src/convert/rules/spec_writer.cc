@@ -327,23 +327,22 @@ void SpecWriter::SkipPodReleases() {
 
 SpecWriter::Members SpecWriter::Settings(bool has_background) const {
   base::Arena& arena = job_.arena();
-  const Value& spec = source_.spec;
-  Value timeout = doc::FieldAt(MapAt(spec, "webhookConfiguration"), "timeoutSeconds");
-  if (timeout.is_null()) timeout = doc::FieldAt(spec, "webhookTimeoutSeconds");
-  const bool scans = !has_background || BoolAt(spec, "background", true);
-  return {{"failurePolicy", source_.settings.ignores_errors ? Value::String("Ignore")
-                            : source_.is_native             ? Value::String("Fail")
-                                                            : Value()},
-          {"webhookConfiguration", MapWithoutEmptyContainers(arena, {{"timeoutSeconds", timeout}})},
-          {"evaluation",
-           MapWithoutEmptyContainers(
-               arena, {{"admission", Switch(arena, BoolAt(spec, "admission", true), true)},
-                       {"background", Switch(arena, scans, true)}})}};
+  const std::optional<std::int64_t> seconds = source_.settings.timeout_seconds;
+  const Value timeout = seconds ? Value::Int(*seconds) : Value();
+  const bool scans = !has_background || source_.settings.in_background;
+  return {
+      {"failurePolicy", source_.settings.ignores_errors ? Value::String("Ignore")
+                        : source_.is_native             ? Value::String("Fail")
+                                                        : Value()},
+      {"webhookConfiguration", MapWithoutEmptyContainers(arena, {{"timeoutSeconds", timeout}})},
+      {"evaluation", MapWithoutEmptyContainers(
+                         arena, {{"admission", Switch(arena, source_.settings.on_admission, true)},
+                                 {"background", Switch(arena, scans, true)}})}};
 }
 
 Value SpecWriter::Finish(const Value& match, const Members& first, const Members& last) {
   base::Arena& arena = job_.arena();
-  const auto given = doc::Items(MapAt(source_.spec, "webhookConfiguration"), "matchConditions");
+  const auto given = source_.settings.request_conditions.items();
   conditions_.insert(conditions_.begin(), given.begin(), given.end());
   if (const Expr kind = IsSelectedKind(selection_); !IsTrue(kind))
     conditions_.insert(conditions_.begin(), Named("kind", WriteInline(kind, Type::kBool)));

@@ -17,6 +17,7 @@
 #include "convert/tree/print.h"
 #include "convert/tree/simplify.h"
 #include "doc/accessors.h"
+#include "model/cel_spec.h"
 #include "policy/kyverno/classic/debug_rules.h"
 #include "policy/kyverno/classic/requester_rules.h"
 
@@ -296,7 +297,8 @@ class ValidateConverter {
   // name.
   std::string FreeName(std::string name) const {
     const auto is_taken = [&](const Value& variable) { return variable.StringAt("name") == name; };
-    while (std::ranges::any_of(doc::Items(validate_.cel.value, "variables"), is_taken)) name += '_';
+    while (std::ranges::any_of(model::CelSpec(validate_.cel.value).variables(), is_taken))
+      name += '_';
     return name;
   }
 
@@ -338,7 +340,7 @@ class ValidateConverter {
         writer.Require("cel-precondition-" + std::to_string(++count), CopiedCel(text, false));
       }
     }
-    for (const Value& variable : doc::Items(cel, "variables"))
+    for (const Value& variable : model::CelSpec(cel).variables())
       writer.Declare(variable.StringAt("name"), CopiedCel(variable.StringAt("expression"), true));
     const auto written = [&](const Value& owner, std::string_view name) {
       return owner.StringAt(name).empty() ? Value()

@@ -189,10 +189,9 @@ std::optional<ManifestResult> PlanFix(Session& session, const input::Document& d
                   "the API server would reject the result: " + check.refusal, "");
   }
   const project::Substituted& variables = session.variables();
-  const bool is_withdrawn =
-      std::ranges::any_of(first.answer.rows, [](const policy::ResultRow& row) {
-        return !row.object.is_null() && row.message.starts_with(kNotChecked);
-      });
+  const bool is_withdrawn = std::ranges::any_of(
+      first.answer.rows,
+      [](const policy::ResultRow& row) { return !row.object.is_null() && row.is_withdrawn; });
   if (variables.scope != nullptr &&
       (is_withdrawn || HardcodesVariable(document, result.object, variables, arena))) {
     return report(input::Severity::kError, "the change depends on the value of a Flux variable",

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "baseline/digests.h"
+#include "model/field_names.h"
 #include "pipeline/session/validation_results.h"
 #include "policy/common/kinds.h"
 #include "report/findings.h"
@@ -72,7 +73,7 @@ std::size_t ValidationOf(const policy::ResultRow& row) {
   const doc::Path path = doc::ParsePath(row.policy_path).value_or({});
   for (std::size_t i = path.size(); i-- > 1;) {
     if (path[i].is_index() &&
-        (path[i - 1].key == "validations" || path[i - 1].key == "expressions"))
+        (path[i - 1].key == model::field::kValidations || path[i - 1].key == "expressions"))
       return static_cast<std::size_t>(path[i].index) + 1;
   }
   return 0;

@@ -5,6 +5,7 @@
 #include "doc/accessors.h"
 #include "doc/path.h"
 #include "guide/members.h"
+#include "model/cel_spec.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/common/report.h"
 #include "world/hints/error_hints.h"
@@ -33,7 +34,7 @@ std::span<const doc::Value> VariablesOf(const policy::ResultRow& row,
   const bool is_in_rule = path.size() >= 3 && path[1].key == "rules";
   const doc::Path holder =
       is_in_rule ? doc::Path{path[0], path[1], path[2], "validate", "cel"} : doc::Path{"spec"};
-  return doc::Items(doc::ValueAt(source->document.root, holder), "variables");
+  return model::CelSpec(doc::ValueAt(source->document.root, holder)).variables();
 }
 
 }  // namespace

@@ -78,7 +78,8 @@ void CheckTargetVersion(const Deployment& deployment, const schema::Kind& kind,
   };
   const auto warn = [&](std::string text, const std::string& path) {
     if (!counts)
-      return deployment.advice.push_back(text.starts_with(path + ":") ? text : path + ": " + text);
+      return deployment.advice.push_back(
+          {text.starts_with(path + ":") ? text : path + ": " + text});
     base::Error warning(base::ErrorCode::kUnsupported, std::move(text));
     warning.span = document.LocateField(path);
     problems.push_back({input::Severity::kWarning, std::move(warning)});

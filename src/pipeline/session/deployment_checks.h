@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "apiserver/warning.h"
 #include "base/arena.h"
 #include "engine/manifest.h"
 #include "input/document.h"
@@ -32,7 +33,7 @@ struct Deployment {
   ValidateMode mode;
   bool is_server_side;
   // Receives `PATH: TEXT` for each problem that is only advice in this mode.
-  std::vector<std::string>& advice;
+  std::vector<apiserver::Warning>& advice;
   // True if --check-pods evaluates the Pod itself, so that no guesses about the Pod are needed.
   bool checks_pod;
 };

@@ -4,6 +4,7 @@
 
 #include "cel/eval/program.h"
 #include "cel/eval/value_json.h"
+#include "cel/syntax/access.h"
 #include "cel/syntax/ast.h"
 #include "guide/plain_value.h"
 #include "json/json.h"
@@ -63,10 +64,8 @@ class Builder {
   bool IsChain(ExprId id) const {
     while (true) {
       const Expr& expr = ast_.node(id);
-      if (expr.kind == ExprKind::kSelect) {
-        id = expr.target;
-      } else if (expr.kind == ExprKind::kCall && expr.name == "_?._") {
-        id = ast_.children(expr)[0].expr;
+      if (const auto access = cel::AccessOf(ast_, expr); access && !access->is_index()) {
+        id = access->owner;
       } else {
         return expr.kind == ExprKind::kIdent;
       }
@@ -90,13 +89,6 @@ class Builder {
     return out;
   }
 
-  // `x.a`, `x[a]`: a step from a value to one of its members.
-  static bool IsStep(const Expr& expr) {
-    return expr.kind == ExprKind::kSelect ||
-           (expr.kind == ExprKind::kCall &&
-            (expr.name == "_?._" || expr.name == "_[_]" || expr.name == "_[?_]"));
-  }
-
   // Whether both are `&&`, or both are `||`.
   static bool IsSameLogic(const Expr& a, const Expr& b) {
     return a.kind == ExprKind::kCall && b.kind == ExprKind::kCall && a.name == b.name &&
@@ -108,9 +100,9 @@ class Builder {
   void CollectParts(ExprId id, std::size_t depth, std::vector<ExplainNode>& out) {
     const std::vector<ExprId> parts = ChildrenOf(id);
     for (const ExprId part : parts) {
-      const bool is_passed =
-          IsSameLogic(ast_.node(id), ast_.node(part)) ||
-          (part == parts.front() && IsStep(ast_.node(id)) && trace_.Find(part) == nullptr);
+      const bool is_passed = IsSameLogic(ast_.node(id), ast_.node(part)) ||
+                             (part == parts.front() && cel::AccessOf(ast_, ast_.node(id)) &&
+                              trace_.Find(part) == nullptr);
       if (is_passed && depth < kMaxDepth) {
         CollectParts(part, depth + 1, out);
       } else {

@@ -4,6 +4,7 @@
 
 #include "doc/edit.h"
 #include "json/json.h"
+#include "model/expressions.h"
 #include "report/findings.h"
 #include "world/hints/policy_notes.h"
 
@@ -45,7 +46,7 @@ void Explainer::Observe(const policy::ObservedExpression& expression, cel::Activ
     out.tree.value = ValueText(result.value, kMaxValue);
   }
   // The message of a validation that holds is never shown.
-  if (out.path.ends_with(".messageExpression") && !items_.empty() &&
+  if (model::RoleAt(out.path) == model::Role::kMessage && !items_.empty() &&
       items_.back().tree.value == "true") {
     return;
   }

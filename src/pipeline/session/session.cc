@@ -66,31 +66,25 @@ project::SearchOptions SearchOf(const Options& options, bool also_renders_charts
 }
 
 // Shows warnings of the API server (`unknown field "spec.foo"`) with their places.
-void ReportServerWarnings(const input::Document& document, const std::vector<std::string>& texts,
-                          DiagnosticSink& sink) {
+void ReportServerWarnings(const input::Document& document,
+                          const std::vector<apiserver::Warning>& texts, DiagnosticSink& sink) {
   if (input::IsEncrypted(document.root)) return;  // a cluster gets another object
   std::vector<doc::Path> paths;
   std::vector<std::string> places;  // as the texts write them
-  for (const std::string& text : texts) {
-    // `unknown field "PATH"`, or `PATH: what is odd about it`.
-    std::string_view place;
-    if (text.starts_with("unknown field \"")) {
-      const std::size_t open = text.find('"');
-      place = std::string_view(text).substr(open + 1, text.rfind('"') - open - 1);
-    } else {
-      place = std::string_view(text).substr(0, text.find(": "));
-    }
+  for (const apiserver::Warning& one : texts) {
+    // Each other warning has the form `PATH: what is odd about it`.
+    const std::string place = one.unknown_field.value_or(one.text.substr(0, one.text.find(": ")));
     doc::Path& path = paths.emplace_back();
     auto parsed = doc::ParsePath(place);
-    places.emplace_back(parsed.ok() ? place : std::string_view());
+    places.emplace_back(parsed.ok() ? place : std::string());
     if (parsed.ok()) path = std::move(parsed).value();
   }
   const std::vector<base::SourceSpan> spans = document.LocateAll(paths);
   for (std::size_t i = 0; i < texts.size(); ++i) {
-    base::Error warning(base::ErrorCode::kUnknownField, texts[i], std::move(places[i]));
+    base::Error warning(base::ErrorCode::kUnknownField, texts[i].text, std::move(places[i]));
     warning.span = spans[i];
     // A member that the server drops is a mistake; the rest is advice about what it accepts.
-    if (texts[i].starts_with("unknown field \"") || texts[i].starts_with("duplicate field \"")) {
+    if (texts[i].unknown_field) {
       sink.Warning(warning);
     } else {
       sink.Advice(warning);
@@ -490,7 +484,7 @@ Value Session::OldObject(const input::Document& document, input::Diagnostics& pr
   return document.root;
 }
 
-engine::ManifestOptions Session::OptionsFor(std::vector<std::string>* warnings) const {
+engine::ManifestOptions Session::OptionsFor(std::vector<apiserver::Warning>* warnings) const {
   engine::ManifestOptions options;
   options.defaulting = options_.defaulting;
   options.facts.default_namespace = world::DefaultNamespace();

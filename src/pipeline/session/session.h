@@ -16,6 +16,7 @@
 #include <unordered_set>
 #include <vector>
 
+#include "apiserver/warning.h"
 #include "base/arena.h"
 #include "base/error.h"
 #include "engine/manifest.h"
@@ -35,9 +36,6 @@
 #include "project/findings/rule_terms.h"
 
 namespace portcullis::pipeline {
-
-// Starts the message of a result that depends on an unknown Flux variable.
-inline constexpr std::string_view kNotChecked = "not checked: ";
 
 // What is said once of violations in a Namespace that enforces `privileged`.
 base::Error PrivilegedWarning();
@@ -194,7 +192,7 @@ class Session {
     base::Arena arena;
     bool is_usable = false;  // an object under test
     input::Diagnostics problems;
-    std::vector<std::string> server_warnings;
+    std::vector<apiserver::Warning> server_warnings;
     std::optional<engine::ManifestResult> result;  // none: it cannot be evaluated
     std::vector<policy::ResultRow> rollout_rows;
     std::vector<doc::Value> creations;
@@ -298,7 +296,7 @@ class Session {
   std::string ReadBySkippedRules(Visit& visit);
   void AccountForVariables(Visit& visit);
   doc::Value OldObject(const input::Document& document, input::Diagnostics& problems) const;
-  engine::ManifestOptions OptionsFor(std::vector<std::string>* warnings) const;
+  engine::ManifestOptions OptionsFor(std::vector<apiserver::Warning>* warnings) const;
   void EvaluatePayloads(const Take& take, policy::ExpressionObserver* observer);
 
   const Options& options_;

@@ -88,7 +88,7 @@ void Session::MergeOthers(Visit& visit) {
   for (const std::unique_ptr<Visit>& other : visit.others) {
     // Duplicates do no harm, because the sink reports each problem only once.
     visit.problems.insert(visit.problems.end(), other->problems.begin(), other->problems.end());
-    for (const std::string& warning : other->server_warnings) {
+    for (const apiserver::Warning& warning : other->server_warnings) {
       if (std::ranges::count(visit.server_warnings, warning) == 0)
         visit.server_warnings.push_back(warning);
     }

@@ -40,8 +40,8 @@ bool IsAskedFor(const input::Document& document, const world::PolicyReads& reads
 void Session::ReportVariables(Visit& visit) {
   for (const base::Error& refusal : visit.flux_refusals) sink_.Warning(refusal);
   for (const project::UnknownField& field : visit.variables.unknown) {
-    std::erase_if(visit.server_warnings, [&](const std::string& text) {
-      return text.starts_with(doc::RenderPath(field.path) + ": ");
+    std::erase_if(visit.server_warnings, [&](const apiserver::Warning& warning) {
+      return warning.text.starts_with(doc::RenderPath(field.path) + ": ");
     });
   }
   const project::VariableScope* scope = visit.variables.scope;
@@ -93,7 +93,7 @@ std::string Session::ReadBySkippedRules(Visit& visit) {
       visit.arena);
   std::set<std::string> texts;
   for (const policy::ResultRow& row : visit.result->answer.rows) {
-    if (row.outcome != policy::Outcome::kSkip || !row.message.starts_with(kNotChecked)) continue;
+    if (!row.is_withdrawn) continue;
     const world::PolicySource* source = policies().Find(row.policy->span);
     const baseline::Check check{.rule = std::string(row.rule),
                                 .kind = std::string(visit.document.kind),

@@ -8,6 +8,7 @@
 #include "analysis/analysis.h"
 #include "doc/accessors.h"
 #include "model/exception.h"
+#include "model/policy.h"
 #include "policy/kyverno/classic/match.h"
 
 namespace portcullis::pipeline {
@@ -67,7 +68,8 @@ bool DependsOnlyOnObjects(const doc::Value& document) {
     };
     return std::ranges::any_of(rule.reads, decides) || rule.ReadsClock() ||
            NamesOtherRequests(rule.spec, "match") || NamesOtherRequests(rule.spec, "exclude") ||
-           (rule.type == analysis::Type::kException && !doc::BoolAt(rule.spec, "background", true));
+           (rule.type == analysis::Type::kException &&
+            !model::DecodeSettings(rule.spec).in_background);
   });
 }
 

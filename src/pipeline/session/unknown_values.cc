@@ -239,7 +239,8 @@ bool WithdrawUnknownResults(Session& session, const input::Document& document,
     any = true;
     if (report::IsFinding(row.outcome)) result.answer.allowed = true;  // the other rows decide
     row.outcome = policy::Outcome::kSkip;
-    row.message = arena.Join({kNotChecked, "the value of ${", field.variable, "} is unknown"});
+    row.is_withdrawn = true;
+    row.message = arena.Join({"not checked: the value of ${", field.variable, "} is unknown"});
     row.path = row.value = {};
     row.coarse_path.reset();
     base::Error warning(base::ErrorCode::kNotFound,

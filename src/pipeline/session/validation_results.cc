@@ -30,9 +30,7 @@ using validation::RulesApplied;
 
 ValidationError KindOfError(const FieldError& error) {
   using validation::Reason;
-  // The API server gives this notice no reason code of its own, so it is recognized by its text.
-  if (error.message.contains("some validation rules were not checked"))
-    return ValidationError::kRulesSkipped;
+  if (error.skips_rules) return ValidationError::kRulesSkipped;
   constexpr std::pair<Reason, ValidationError> kKinds[] = {
       {Reason::kTypeInvalid, ValidationError::kWrongType},
       {Reason::kRequired, ValidationError::kRequired},
@@ -208,11 +206,9 @@ void AddValidationRows(const Options& options, const ManifestFindings& findings,
                                                    : ValidationError::kUndecodable);
     return rejected;
   });
-  std::erase_if(findings.server_warnings, [&](std::string_view text) {
-    constexpr std::string_view kUnknown = "unknown field \"";
-    if (!text.starts_with(kUnknown) || input::IsEncrypted(document.root)) return false;
-    add(policy::Outcome::kFail, text,
-        text.substr(kUnknown.size(), text.size() - kUnknown.size() - 1),
+  std::erase_if(findings.server_warnings, [&](const apiserver::Warning& warning) {
+    if (!warning.unknown_field || input::IsEncrypted(document.root)) return false;
+    add(policy::Outcome::kFail, warning.text, *warning.unknown_field,
         ValidationError::kUnknownField);
     return true;
   });

@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "apiserver/warning.h"
 #include "base/arena.h"
 #include "engine/manifest.h"
 #include "input/document.h"
@@ -30,9 +31,9 @@ const policy::PolicyInfo& ValidationPolicy();
 // Holds what is known about one manifest in addition to the engine's result.
 struct ManifestFindings {
   const input::Document& document;
-  input::Diagnostics& problems;                    // found by world::CheckObject
-  std::vector<std::string>& server_warnings;       // such as `unknown field "spec.foo"`
-  std::span<const project::UnknownField> unknown;  // Flux variables without a value
+  input::Diagnostics& problems;                      // found by world::CheckObject
+  std::vector<apiserver::Warning>& server_warnings;  // such as `unknown field "spec.foo"`
+  std::span<const project::UnknownField> unknown;    // Flux variables without a value
   // With --check-pods, the path at which the manifest describes a Pod. Errors below it are failures
   // in every validation mode.
   std::optional<doc::Path> pod_path = {};

@@ -262,6 +262,7 @@ struct ObservedComparison {
   std::string path;  // in the policy: `spec.rules[0].validate.deny.conditions.any[0]`
   std::string text;  // `{{ request.object.spec.replicas }} GreaterThan 5`
   bool holds = false;
+  bool is_shape = false;  // see pattern::ComparedMember
   // What it looked at, each with its text: a variable, or a member of the object as `object.spec`.
   // Null: there is no such member.
   std::vector<std::pair<std::string, doc::Value>> parts;

@@ -68,8 +68,10 @@ enum class LoadMode : std::uint8_t {
 struct LoadReport {
   base::ErrorList errors;             // why the document is not part of the set
   std::vector<std::string> warnings;  // the texts of HTTP warnings
-  std::optional<Status> refusal;      // lives as long as the set, as `stored`
-  doc::Value stored;                  // the object with the API's defaults, if accepted
+  std::vector<std::string>
+      unknown_field_warnings;     // those of `warnings` that name an unknown field
+  std::optional<Status> refusal;  // lives as long as the set, as `stored`
+  doc::Value stored;              // the object with the API's defaults, if accepted
   // What the author of a file should know of a document that is accepted, with paths.
   struct Note {
     base::Error error;

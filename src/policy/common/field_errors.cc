@@ -202,6 +202,7 @@ bool ReportFindings(const doc::FieldFindings& findings, const SourceDocument& do
     const std::string text = "unknown field \"" + path + "\"";
     if (mode != LoadMode::kStrict) {
       report.warnings.push_back(text);
+      report.unknown_field_warnings.push_back(text);
       continue;
     }
     base::Error error(base::ErrorCode::kUnknownField, text, path);

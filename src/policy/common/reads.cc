@@ -4,7 +4,7 @@
 #include <array>
 #include <cstdint>
 
-#include "cel/syntax/key_selection.h"
+#include "cel/syntax/access.h"
 #include "policy/common/expression.h"
 
 namespace portcullis::policy {
@@ -72,11 +72,11 @@ Reads ReadsOf(const Expression& expression) {
   // Maps each node to the node that selects a key from it, such as `a` to `a.b`.
   std::vector<cel::ExprId> selected_by(ast.size(), cel::kNoExpr);
   for (cel::ExprId id = 1; id < ast.size(); ++id) {
-    const auto selection = cel::KeySelectionOf(ast, ast.node(id));
-    if (!selection) continue;
-    selected_by[selection->operand] = id;
-    // The operand may be a variable that holds the object.
-    out.kind = out.kind || selection->key == "kind" || selection->key == "ownerReferences";
+    const auto access = cel::AccessOf(ast, ast.node(id));
+    if (!access || !access->key) continue;
+    selected_by[access->owner] = id;
+    // The owner may be a variable that holds the object.
+    out.kind = out.kind || access->key == "kind" || access->key == "ownerReferences";
   }
   for (cel::ExprId id = 1; id < ast.size(); ++id) {
     const cel::Reference& reference = checked.references[id];
@@ -87,7 +87,7 @@ Reads ReadsOf(const Expression& expression) {
     if (reference.kind != cel::Reference::Kind::kVariable) continue;
     std::vector<std::string_view> path = {FirstName(reference.name)};
     for (cel::ExprId at = selected_by[id]; at != cel::kNoExpr; at = selected_by[at])
-      path.push_back(cel::KeySelectionOf(ast, ast.node(at)).value_or(cel::KeySelection()).key);
+      path.push_back(cel::AccessOf(ast, ast.node(at)).value_or(cel::Access()).key.value_or(""));
     out |= ReadsOf(path);
   }
   return out;

@@ -79,6 +79,10 @@ struct ResultRow {
   Outcome outcome = Outcome::kPass;
   // With kSkip: the policy could not be evaluated, and its failurePolicy lets the object pass.
   bool ignored_error = false;
+  // With kSkip: the result was withdrawn, because it depends on a Flux variable of unknown value.
+  bool is_withdrawn = false;
+  // With kFail: a classic rule demands a digest, and the image has none.
+  bool lacks_digest = false;
   std::string_view message;
   std::string_view action;       // what the policy or binding does about it: "Deny", "Audit,Warn"
   std::string_view policy_path;  // the deciding member of the policy: `spec.validations[0]`

@@ -7,6 +7,7 @@
 
 #include "base/join.h"
 #include "doc/edit.h"
+#include "model/cel_spec.h"
 #include "model/exception.h"
 #include "project/policies/clusters.h"
 
@@ -91,7 +92,7 @@ PolicyChoice::PolicyChoice(std::span<const std::string> paths, std::vector<input
   for (const input::Document& document : plain_) {
     if (input::IsPolicyRole(document.role)) known_.push_back(document);
     if (document.role == input::DocumentRole::kNativePolicy)
-      data_kinds_.emplace(FieldAt(document.root, {"spec", "paramKind"}).StringAt("kind"));
+      data_kinds_.emplace(model::CelSpec::Of(document.root).param_kind().StringAt("kind"));
   }
   if (releases_ == nullptr || releases_->deployments().empty()) {
     chosen_ = DocumentsOf({});

@@ -18,7 +18,6 @@ namespace portcullis::validation {
 namespace {
 
 constexpr std::string_view kNoFurtherRules = "no further validation rules will be run";
-constexpr std::string_view kCallLimit = "operation cancelled: actual cost limit exceeded";
 
 std::span<const doc::Value> RulesOf(const schema::Schema& schema) {
   return schema.constraints == nullptr
@@ -168,7 +167,7 @@ bool CelRules::Fails(const cel::Program& program, cel::Activation& variables, co
   }
   if (!result.value.is_error()) return !typed.With(result.value).IsTrue();
   const std::string_view error = cel::ErrorMessage(result.value);
-  stopped_ = error.starts_with(kCallLimit);
+  stopped_ = result.value.error()->kind == cel::kErrorCostLimit;
   if (stopped_) {
     typed.Invalid(Cat("'", error, "': ", kNoFurtherRules,
                       " due to call cost exceeds limit for rule: ", RuleTitle(rule)));
@@ -194,7 +193,7 @@ std::optional<std::string> CelRules::Message(cel::Activation& variables, const N
   if (!Spend(result.cost)) {
     typed.Invalid(Cat("messageExpression evaluation failed due to running out of cost budget, ",
                       kNoFurtherRules));
-  } else if (result.value.is_error() && cel::ErrorMessage(result.value).starts_with(kCallLimit)) {
+  } else if (result.value.is_error() && result.value.error()->kind == cel::kErrorCostLimit) {
     typed.Invalid(Cat(kNoFurtherRules, " due to call cost exceeds limit for messageExpression: ",
                       rule["messageExpression"].Shown()));
     stopped_ = true;

@@ -194,10 +194,13 @@ void ValidateCustom(const Node& object, const schema::Kind& kind) {
 
   if (!root.schema.has(Schema::kHasRules)) return;
   if (std::ranges::any_of(context.errors, BlocksRules)) {
-    return object.Report(Reason::kInvalid, "null",
-                         "some validation rules were not checked because the object was invalid; "
-                         "correct the existing "
-                         "errors to complete validation");
+    const std::size_t before = context.errors.size();
+    object.Report(Reason::kInvalid, "null",
+                  "some validation rules were not checked because the object was invalid; "
+                  "correct the existing "
+                  "errors to complete validation");
+    if (context.errors.size() != before) object.context().errors.back().skips_rules = true;
+    return;
   }
   RunRules(root);
 }

@@ -11,6 +11,7 @@
 #include "guide/jmespath_defaults.h"
 #include "guide/variable_help.h"
 #include "jmespath/jmespath.h"
+#include "model/cel_spec.h"
 #include "model/template_entries.h"
 #include "pattern/operators.h"
 #include "policy/common/family.h"
@@ -25,7 +26,7 @@ namespace {
 // Returns true if the policy declares a parameter, but was evaluated without one.
 bool HasNullParams(const policy::ResultRow& row, const PolicySources& sources) {
   const PolicySource* policy = sources.FindPolicy(*row.policy);
-  if (policy == nullptr || !doc::FieldAt(policy->document.root, {"spec", "paramKind"}).is_map())
+  if (policy == nullptr || !model::CelSpec::Of(policy->document.root).param_kind().is_map())
     return false;
   return std::ranges::none_of(sources.all(), [&](const PolicySource& source) {
     const input::Document& binding = source.document;
@@ -33,7 +34,7 @@ bool HasNullParams(const policy::ResultRow& row, const PolicySources& sources) {
     return binding.role == input::DocumentRole::kNativeBinding &&
            spec.StringAt("policyName") == row.policy->name &&
            (row.binding.empty() || binding.name() == row.binding) &&
-           doc::FieldAt(spec, "paramRef").is_map();
+           model::CelSpec(spec).param_ref().is_map();
   });
 }
 
@@ -143,7 +144,7 @@ std::string_view WrittenExpression(const policy::ResultRow& row, const doc::Valu
       place.is_string() ? place.as_string() : place.StringAt("expression", row.expression);
   if (!place.is_string()) path.emplace_back("expression");
   if (guide::MayHaveReadAbsentKey(row.message, written)) return written;
-  const auto variables = doc::Items(doc::MapAt(policy, "spec"), "variables");
+  const auto variables = model::CelSpec::Of(policy).variables();
   for (std::size_t i = 0; i < variables.size(); ++i) {
     const std::string_view expression = variables[i].StringAt("expression");
     if (!guide::MayHaveReadAbsentKey(row.message, expression)) continue;

@@ -10,6 +10,7 @@
 #include "doc/path.h"
 #include "input/oci_inputs.h"
 #include "json/json.h"
+#include "model/cel_spec.h"
 #include "policy/common/kinds.h"
 #include "world/hints/provable_mistakes.h"
 #include "world/scopes.h"
@@ -80,26 +81,17 @@ bool PolicyNotesIsEmptyMember(const Value* value) {
   return value == nullptr || value->is_null() || (value->is_list() && value->size() == 0);
 }
 
-bool IsOff(const Value& policy, std::string_view name) {
-  const Value* enabled = doc::LookupKeys(policy, {"spec", "evaluation", name, "enabled"});
-  return enabled != nullptr && enabled->is_bool() && !enabled->as_bool();
-}
-
 // Kyverno passes over a mutation that lacks what its patchType calls for.
 void NoteIdleMutations(const input::Document& policy, const std::string& title,
                        std::vector<base::Error>& out) {
-  const Value* mutations = doc::LookupKeys(policy.root, {"spec", "mutations"});
-  if (mutations == nullptr || !mutations->is_list()) return;
-  for (std::size_t i = 0; i < mutations->size(); ++i) {
-    const Value& mutation = mutations->as_list()[i];
-    if (!mutation.is_map()) continue;
-    const bool patches = mutation.StringAt("patchType") == "JSONPatch";
-    const std::string_view body = patches ? "jsonPatch" : "applyConfiguration";
-    const Value* member = mutation.Find(body);
-    if (member != nullptr && !member->is_null()) continue;
-    out.emplace_back(base::ErrorCode::kRequired,
-                     title + ": a mutation without " + std::string(body) + " changes nothing",
-                     "spec.mutations[" + std::to_string(i) + "]");
+  const std::span<const Value> mutations = model::CelSpec::Of(policy.root).mutations();
+  for (std::size_t i = 0; i < mutations.size(); ++i) {
+    const auto mutation = model::Mutation::Of(mutations[i]);
+    if (!mutations[i].is_map() || mutation.has_body) continue;
+    out.emplace_back(
+        base::ErrorCode::kRequired,
+        title + ": a mutation without " + std::string(mutation.body_name) + " changes nothing",
+        "spec.mutations[" + std::to_string(i) + "]");
   }
 }
 
@@ -107,11 +99,8 @@ void NoteIdleMutations(const input::Document& policy, const std::string& title,
 // `mutateExisting`.
 void NoteIdleTargets(const input::Document& policy, const std::string& title,
                      std::vector<base::Error>& out) {
-  const Value spec = doc::MapAt(policy.root, "spec");
-  const Value targets = doc::MapAt(spec, "targetMatchConstraints");
-  if ((targets.StringAt("expression").empty() && doc::Items(targets, "resourceRules").empty()) ||
-      doc::BoolAt(spec, {"evaluation", "mutateExisting", "enabled"}))
-    return;
+  const auto spec = model::CelSpec::Of(policy.root);
+  if (!spec.names_targets() || spec.mutates_existing()) return;
   base::Error& note = out.emplace_back(base::ErrorCode::kInvalid,
                                        title + " changes nothing: mutateExisting is not enabled",
                                        "spec.targetMatchConstraints");
@@ -122,9 +111,7 @@ void NoteIdleTargets(const input::Document& policy, const std::string& title,
 // pods/binding".
 std::string SubresourcesOf(const Value& policy) {
   std::string out;
-  const Value* constraints = doc::LookupKeys(policy, {"spec", "matchConstraints"});
-  if (constraints == nullptr || !constraints->is_map()) return out;
-  for (const Value& rule : doc::Items(*constraints, "resourceRules")) {
+  for (const Value& rule : model::CelSpec::Of(policy).constraints().rules()) {
     if (!rule.is_map()) continue;
     for (const Value& resource : doc::Items(rule, "resources")) {
       const std::string_view name = resource.is_string() ? resource.as_string() : "";
@@ -265,8 +252,8 @@ std::vector<base::Error> PolicyNotes(const input::Document& policy) {
     NoteIdleMutations(policy, title, out);
     NoteIdleTargets(policy, title, out);
   }
-  if (IsOff(policy.root, "admission")) {
-    const bool never = IsOff(policy.root, "background") || kind->verb == policy::Verb::kGenerate;
+  if (const auto spec = model::CelSpec::Of(policy.root); !spec.on_admission()) {
+    const bool never = !spec.in_background() || kind->verb == policy::Verb::kGenerate;
     out.emplace_back(base::ErrorCode::kInvalid,
                      title + (never ? " is disabled: a cluster never evaluates it"
                                     : " is disabled for admission: it never denies a request"),
@@ -276,15 +263,15 @@ std::vector<base::Error> PolicyNotes(const input::Document& policy) {
 }
 
 std::string UnmatchedHint(const input::Document& policy, bool has_manifests) {
-  const Value* evaluation = doc::LookupKeys(policy.root, {"spec", "evaluation"});
-  const std::string_view mode = evaluation == nullptr || !evaluation->is_map()
-                                    ? std::string_view()
-                                    : evaluation->StringAt("mode");
+  const model::Mode mode = model::ModeOf(policy.root);
   const policy::PolicyKind* kind = policy::FindPolicyKind(policy.kind);
   if (kind != nullptr && kind->validates()) {
-    if (mode == "JSON") return "its evaluation mode is JSON: pass documents with --json";
-    if (mode == "HTTP") return "its evaluation mode is HTTP: pass requests with --http-payload";
-    if (mode == "Envoy") return "its evaluation mode is Envoy: pass requests with --envoy-payload";
+    if (mode == model::Mode::kJson)
+      return "its evaluation mode is JSON: pass documents with --json";
+    if (mode == model::Mode::kHttp)
+      return "its evaluation mode is HTTP: pass requests with --http-payload";
+    if (mode == model::Mode::kEnvoy)
+      return "its evaluation mode is Envoy: pass requests with --envoy-payload";
   }
   if (!has_manifests) return "it evaluates Kubernetes objects: pass manifests with -r";
   const std::string subresources = SubresourcesOf(policy.root);

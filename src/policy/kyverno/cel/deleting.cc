@@ -51,9 +51,7 @@ class DeletingLoader final : public KindLoader {
     policy->deny = false;
     policy->cost_limit = kUnlimitedCost;
     const doc::Value spec = SpecOf(object);
-    // Without constraints it never matches an object of the cluster, but plain documents have none.
-    const bool plain = doc::Member(spec, "matchConstraints") == nullptr;
-    policy->mode = plain ? Mode::kJson : Mode::kKubernetes;
+    const bool plain = policy->mode == Mode::kJson;
     policy->mode_name = plain ? "JSON" : "";
     LoadPropagation(spec, *policy, errors);
     if (errors.enough()) return policy;

@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
+#include "cel/syntax/access.h"
 #include "cel/syntax/ast.h"
 #include "doc/accessors.h"
-#include "guide/cel_trees.h"
 
 namespace portcullis::policy::kyverno {
 namespace {
@@ -90,7 +90,7 @@ class NeedsReader {
       return out;
     }
     for (const cel::ExprId value : values) {
-      const std::optional<std::string_view> text = guide::TextOfNode(ast_, value);
+      const std::optional<std::string_view> text = cel::TextOfNode(ast_, value);
       if (!text) return {};
       out.needs.fields[*field].push_back({std::string(*text), name == "startsWith"});
     }
@@ -113,13 +113,12 @@ class NeedsReader {
     const cel::Expr& node = ast_.node(id);
     if (node.kind == cel::ExprKind::kIdent)
       return node.name == "object" || node.name == "oldObject" || node.name == "request";
-    if (node.kind == cel::ExprKind::kSelect) return IsField(node.target);
+    if (const auto access = cel::AccessOf(ast_, node))
+      return IsField(access->owner) && (!access->is_index() || IsConstant(access->index));
     if (node.kind != cel::ExprKind::kCall) return false;
     const std::span<const cel::Child> arguments = ast_.children(node);
-    if (node.name == "orValue" && node.target != cel::kNoExpr && arguments.size() == 1)
-      return IsField(node.target) && IsConstant(arguments[0].expr);
-    return (node.name == "_[_]" || node.name == "_[?_]" || node.name == "_?._") &&
-           IsField(arguments[0].expr) && IsConstant(arguments[1].expr);
+    return node.name == "orValue" && node.target != cel::kNoExpr && arguments.size() == 1 &&
+           IsField(node.target) && IsConstant(arguments[0].expr);
   }
 
   // Returns the operand of `operand.member`, or kNoExpr if the node is something else.

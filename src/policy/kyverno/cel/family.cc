@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "base/text.h"
+#include "cel/syntax/access.h"
 #include "doc/accessors.h"
-#include "guide/cel_trees.h"
 #include "model/template_entries.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/cel/deleting.h"
@@ -485,7 +485,7 @@ class KyvernoLoader final : public FamilyLoader {
       for (cel::ExprId id = 1; id < ast.size(); ++id) {
         const cel::Expr& node = ast.node(id);
         if (node.kind != cel::ExprKind::kSelect || node.test_only ||
-            guide::PathOfNode(ast, node.target) != "variables" ||
+            cel::PathOfNode(ast, node.target) != "variables" ||
             std::ranges::count(policy.variables, node.name, &NamedExpression::name) != 0)
           continue;
         notes.push_back(Note(base::ErrorCode::kNotFound,

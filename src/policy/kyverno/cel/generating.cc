@@ -6,6 +6,7 @@
 #include "cel/kyverno/contexts.h"
 #include "doc/accessors.h"
 #include "go/text.h"
+#include "model/cel_spec.h"
 #include "policy/common/expression.h"
 #include "policy/common/field_errors.h"
 #include "policy/common/object_size.h"
@@ -90,13 +91,11 @@ class GeneratingLoader final : public KindLoader {
                                      FieldErrors& errors) const override {
     auto policy = std::make_unique<GeneratingPolicy>();
     LoadCommon(object, *policy, errors);
-    policy->mode = Mode::kKubernetes;
     policy->deny = false;
     policy->cost_limit = kUnlimitedCost;
     if (errors.enough()) return policy;
     const doc::Value spec = SpecOf(object);
-    policy->skip_background_requests =
-        BoolAt(doc::MapAt(spec, "evaluation"), "skipBackgroundRequests", true);
+    policy->skip_background_requests = model::CelSpec(spec).skips_background_requests();
     CompileSections(spec, arena, *policy, errors);
     if (!errors.enough()) RequireRules(*policy, errors);
     return policy;

@@ -3,32 +3,27 @@
 #include <algorithm>
 #include <string>
 
+#include "cel/syntax/access.h"
 #include "cel/syntax/ast.h"
-#include "guide/cel_trees.h"
+#include "cel/syntax/parser.h"
 
 namespace portcullis::policy::kyverno {
 namespace {
 
 // Returns the value whose field `statusCode` the node selects, or kNoExpr.
 cel::ExprId OwnerOfStatusCode(const cel::Ast& ast, const cel::Expr& node) {
-  constexpr std::string_view kField = "statusCode";
-  if (node.kind == cel::ExprKind::kSelect)
-    return node.name == kField && !node.test_only ? node.target : cel::kNoExpr;
-  const bool selects = node.kind == cel::ExprKind::kCall &&
-                       (node.name == "_?._" || node.name == "_[_]" || node.name == "_[?_]");
-  return selects && guide::TextOfNode(ast, ast.children(node)[1].expr) == kField
-             ? ast.children(node)[0].expr
-             : cel::kNoExpr;
+  const auto access = cel::AccessOf(ast, node);
+  return access && access->key == "statusCode" && !access->is_test ? access->owner : cel::kNoExpr;
 }
 
 bool ReadsStatusCode(std::string_view source) {
   cel::Ast ast;
-  if (!guide::ParseAnyCel(source, ast)) return false;
+  if (!cel::ParseWithAllMacros(source, ast)) return false;
   for (cel::ExprId id = 1; id < ast.size(); ++id) {
     const cel::ExprId owner = OwnerOfStatusCode(ast, ast.node(id));
     if (owner == cel::kNoExpr) continue;
     // The object may have a field of that name, and a variable may have that name.
-    const std::string path = guide::PathOfNode(ast, owner);
+    const std::string path = cel::PathOfNode(ast, owner);
     const std::string root = path.substr(0, path.find('.'));
     if (root != "object" && root != "namespaceObject" && path != "variables") return true;
   }

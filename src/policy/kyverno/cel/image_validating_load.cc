@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "model/cel_spec.h"
 #include "policy/common/expression.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/cel/evaluate.h"
@@ -151,10 +152,10 @@ void LoadAttestations(const doc::Value& spec, ImageValidatingPolicy& policy, Fie
 
 // Reads `validationConfigurations` and the registry credentials.
 void LoadSwitches(const doc::Value& spec, ImageValidatingPolicy& policy) {
-  const doc::Value switches = doc::MapAt(spec, "validationConfigurations");
-  policy.mutate_digest = BoolAt(switches, "mutateDigest", true);
-  policy.verify_digest = BoolAt(switches, "verifyDigest", true);
-  policy.required = BoolAt(switches, "required", true);
+  const model::CelSpec decoded(spec);
+  policy.mutate_digest = decoded.mutates_digest();
+  policy.verify_digest = decoded.verifies_digest();
+  policy.required = decoded.requires_verification();
   policy.images.credentials = doc::MapAt(spec, "credentials");
 }
 
@@ -168,7 +169,7 @@ void CompileSections(const doc::Value& spec, ImageValidatingPolicy& policy, Fiel
   if (!errors.enough()) CompileVariables(spec, scope, policy, errors);
   if (!errors.enough()) LoadAttestors(spec, scope, policy, errors);
   if (!errors.enough()) LoadAttestations(spec, policy, errors);
-  if (!errors.enough() && doc::Items(spec, "validations").empty()) {
+  if (!errors.enough() && model::CelSpec(spec).validations().empty()) {
     errors.Required("spec.validations", "");
   }
   if (!errors.enough()) policy.validations = CompileValidations(spec, scope, errors);

@@ -8,6 +8,8 @@
 #include "cel/syntax/ast.h"
 #include "cel/syntax/parser.h"
 #include "doc/accessors.h"
+#include "model/cel_spec.h"
+#include "model/expressions.h"
 #include "policy/common/field_errors.h"
 #include "policy/common/report_annotations.h"
 
@@ -17,21 +19,18 @@ namespace {
 constexpr std::string_view kNoRules =
     "a matchConstraints with at least one resource rule is required";
 
-void LoadActions(const doc::Value& spec, PolicyCommon& policy, FieldErrors& errors) {
-  const auto actions = doc::Items(spec, "validationActions");
-  for (std::size_t i = 0; i < actions.size(); ++i) {
-    const std::string_view name = actions[i].is_string() ? actions[i].as_string() : "";
-    if (name == "Deny") {
-      policy.deny = true;
-    } else if (name == "Warn") {
-      policy.warn = true;
-    } else if (name == "Audit") {
-      policy.audit = true;
-    } else {
+void LoadActions(const model::CelSpec& spec, PolicyCommon& policy, FieldErrors& errors) {
+  const auto written = spec.written_actions();
+  for (std::size_t i = 0; i < written.size(); ++i) {
+    const std::string_view name = written[i].is_string() ? written[i].as_string() : "";
+    if (name != "Deny" && name != "Warn" && name != "Audit") {
       errors.Unsupported(Index("spec.validationActions", i), name, {"Deny", "Audit", "Warn"});
     }
   }
-  if (actions.empty()) policy.deny = true;
+  const model::ValidationActions actions = spec.actions();
+  policy.deny = actions.deny;
+  policy.warn = actions.warn;
+  policy.audit = actions.audit;
 }
 
 void LoadInfo(const doc::Value& object, PolicyCommon& policy) {
@@ -46,18 +45,13 @@ void LoadInfo(const doc::Value& object, PolicyCommon& policy) {
   ReadReportAnnotations(*metadata, policy.info);
 }
 
-void LoadEvaluation(const doc::Value& spec, PolicyCommon& policy) {
-  const doc::Value* evaluation = doc::Member(spec, "evaluation");
-  if (evaluation == nullptr) return;
-  policy.admission = IsEnabled(*evaluation, "admission");
+void LoadEvaluation(const doc::Value& object, PolicyCommon& policy) {
+  const auto spec = model::CelSpec::Of(object);
+  policy.admission = spec.on_admission();
   policy.info.background_only = !policy.admission;
-  policy.background = IsEnabled(*evaluation, "background");
-  policy.mode_name = evaluation->StringAt("mode");
-  // Other kinds have no modes, whatever the field says.
-  if (!policy.info.type->validates()) return;
-  if (policy.mode_name == "JSON") policy.mode = Mode::kJson;
-  if (policy.mode_name == "HTTP") policy.mode = Mode::kHttp;
-  if (policy.mode_name == "Envoy") policy.mode = Mode::kEnvoy;
+  policy.background = spec.in_background();
+  policy.mode_name = spec.mode_name();
+  policy.mode = model::ModeOf(object);
 }
 
 std::shared_ptr<cel::VariableTypes> NewVariableTypes() {
@@ -114,28 +108,24 @@ void Scope::Declare(std::string_view name, const Expression& expression) {
 
 doc::Value SpecOf(const doc::Value& object) { return doc::MapAt(object, "spec"); }
 
-bool IsEnabled(const doc::Value& evaluation, std::string_view name, bool otherwise) {
-  return BoolAt(doc::MapAt(evaluation, name), "enabled", otherwise);
-}
-
 void LoadCommon(const doc::Value& object, PolicyCommon& policy, FieldErrors& errors) {
   LoadInfo(object, policy);
   CheckObjectName(object, errors);
   const doc::Value spec = SpecOf(object);
-  const std::string_view failure = spec.StringAt("failurePolicy");
-  policy.fail = failure != "Ignore";
+  const model::CelSpec decoded(spec);
+  const std::string_view failure = decoded.failure_policy();
+  policy.fail = !decoded.ignores_errors();
   policy.info.fails_open = !policy.fail;
   if (!failure.empty() && failure != "Ignore" && failure != "Fail") {
     errors.Unsupported("spec.failurePolicy", failure, {"Fail", "Ignore"});
   }
-  LoadActions(spec, policy, errors);
-  LoadEvaluation(spec, policy);
-  if (const doc::Value* constraints = doc::Member(spec, "matchConstraints");
-      constraints != nullptr) {
+  LoadActions(decoded, policy, errors);
+  LoadEvaluation(object, policy);
+  if (const model::Constraints constraints = decoded.constraints()) {
     base::Arena arena;
     const auto extended = autogen::ConstraintsWithDebugging(policy.info.kind, spec, arena);
     policy.has_added_debugging = extended.has_value();
-    policy.constraints = match::MatchResources::FromValue(extended.value_or(*constraints));
+    policy.constraints = match::MatchResources::FromValue(extended.value_or(constraints.written()));
   }
 }
 
@@ -155,7 +145,7 @@ std::vector<NamedExpression> CompileConditions(const doc::Value& spec, std::stri
 
 void CompileVariables(const doc::Value& spec, Scope& scope, PolicyCommon& policy,
                       FieldErrors& errors) {
-  const auto variables = doc::Items(spec, "variables");
+  const auto variables = model::CelSpec(spec).variables();
   for (std::size_t i = 0; i < variables.size() && !errors.enough(); ++i) {
     NamedExpression variable{
         std::string(variables[i].StringAt("name")),
@@ -168,7 +158,7 @@ void CompileVariables(const doc::Value& spec, Scope& scope, PolicyCommon& policy
 
 void CompileAuditAnnotations(const doc::Value& spec, const Scope& scope, PolicyCommon& policy,
                              FieldErrors& errors) {
-  const auto annotations = doc::Items(spec, "auditAnnotations");
+  const auto annotations = model::CelSpec(spec).audit_annotations();
   for (std::size_t i = 0; i < annotations.size() && !errors.enough(); ++i) {
     policy.audit_annotations.push_back(
         {std::string(annotations[i].StringAt("key")),
@@ -223,27 +213,10 @@ bool NamesHttp(std::string_view source) {
   return false;
 }
 
-bool Search(const doc::Value& value, std::string_view name, int depth) {
-  constexpr int kMaxDepth = 32;
-  if (depth > kMaxDepth) return false;
-  if (value.is_string()) {
-    return (name.ends_with("xpression") && NamesHttp(value.as_string()));
-  }
-  if (value.is_list()) {
-    for (const doc::Value& item : value.as_list()) {
-      if (Search(item, name, depth + 1)) return true;
-    }
-  } else if (value.is_map()) {
-    for (const doc::MapEntry& entry : value.as_map()) {
-      const std::string_view key = entry.key.is_string() ? entry.key.as_string() : "";
-      if (Search(entry.value, key, depth + 1)) return true;
-    }
-  }
-  return false;
-}
-
 }  // namespace
 
-bool UsesHttp(const doc::Value& spec) { return Search(spec, "", 0); }
+bool UsesHttp(const doc::Value& spec) {
+  return std::ranges::any_of(model::ExpressionsOf(spec), NamesHttp, &model::Expression::source);
+}
 
 }  // namespace portcullis::policy::kyverno

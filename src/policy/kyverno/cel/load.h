@@ -76,9 +76,6 @@ void RequireRules(const PolicyCommon& policy, FieldErrors& errors);
 // compiler. Requires !errors.empty().
 Status RefusalOf(const FieldErrors& errors, std::string_view compiler, base::Arena& arena);
 
-// `evaluation.NAME.enabled`, which is true when absent.
-bool IsEnabled(const doc::Value& evaluation, std::string_view name, bool otherwise = true);
-
 // Compiles the variants of `object` into `policy`. One that does not compile stays as a rule whose
 // every match is an error. Adds to `warnings` what the author should know.
 void AddVariants(const KindLoader& loader, const doc::Value& object, base::Arena& arena,

@@ -6,6 +6,7 @@
 #include "apiserver/convert.h"
 #include "doc/accessors.h"
 #include "doc/value.h"
+#include "model/cel_spec.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/cel/load.h"
 #include "policy/kyverno/cel/unsupported.h"
@@ -27,37 +28,35 @@ constexpr std::string_view kVariablesInConditions =
 // An entry whose body is missing does nothing.
 void LoadMutation(const doc::Value& value, const std::string& path, const Scope& scope,
                   MutatingPolicy& policy, FieldErrors& errors) {
-  const std::string_view type = value.StringAt("patchType");
+  const auto decoded = model::Mutation::Of(value);
+  const std::string_view type = decoded.patch_type;
   if (type != "JSONPatch" && type != "ApplyConfiguration") {
     if (type.empty()) return errors.Required(Child(path, "patchType"));
     return errors.Unsupported(Child(path, "patchType"), type, {"ApplyConfiguration", "JSONPatch"});
   }
   Mutation mutation;
-  mutation.json_patch = type == "JSONPatch";
-  const std::string_view member = mutation.json_patch ? "jsonPatch" : "applyConfiguration";
-  const doc::Value* body = doc::Member(value, member);
-  if (body == nullptr) return;
-  mutation.path = Child(Child(path, member), "expression");
-  mutation.expression =
-      scope.Compile(body->StringAt("expression"),
-                    mutation.json_patch ? ResultType::kJsonPatchList : ResultType::kObject,
-                    mutation.path, errors);
+  mutation.json_patch = decoded.is_json_patch;
+  if (!decoded.has_body) return;
+  mutation.path = Child(Child(path, decoded.body_name), "expression");
+  mutation.expression = scope.Compile(
+      decoded.expression, mutation.json_patch ? ResultType::kJsonPatchList : ResultType::kObject,
+      mutation.path, errors);
   policy.mutations.push_back(std::move(mutation));
 }
 
 void LoadTargets(const doc::Value& spec, const Scope& scope, MutatingPolicy& policy,
                  FieldErrors& errors) {
-  const doc::Value* constraints = doc::Member(spec, "targetMatchConstraints");
+  const model::CelSpec decoded(spec);
   MutationTargets& targets = policy.targets;
-  if (constraints != nullptr) {
-    targets.constraints = match::MatchResources::FromValue(*constraints);
-    const std::string_view expression = constraints->StringAt("expression");
+  if (const model::Constraints constraints = decoded.targets()) {
+    targets.constraints = match::MatchResources::FromValue(constraints.written());
+    const std::string_view expression = constraints.expression();
     if (!expression.empty()) {
       targets.expression = scope.Compile(expression, ResultType::kMap,
                                          "spec.targetMatchConstraints.expression", errors);
     }
     IgnoreOperations(targets.constraints);
-    targets.present = !expression.empty() || !targets.constraints.rules.empty();
+    targets.present = decoded.names_targets();
     policy.looks_up_objects = policy.looks_up_objects || targets.present;
   }
   if (!errors.enough()) {
@@ -66,7 +65,7 @@ void LoadTargets(const doc::Value& spec, const Scope& scope, MutatingPolicy& pol
 }
 
 void CheckConditions(const doc::Value& spec, const MutatingPolicy& policy, FieldErrors& errors) {
-  if (!IsEnabled(doc::MapAt(spec, "autogen"), "mutatingAdmissionPolicy", false)) return;
+  if (!model::CelSpec(spec).wants_native_mutation()) return;
   for (std::size_t i = 0; i < policy.match_conditions.size(); ++i) {
     const Expression& condition = policy.match_conditions[i].expression;
     if (!condition) continue;
@@ -85,7 +84,7 @@ void CompileSections(const doc::Value& spec, MutatingPolicy& policy, FieldErrors
   }
   if (!errors.enough()) LoadTargets(spec, scope, policy, errors);
   CompileAuditAnnotations(spec, scope, policy, errors);
-  const auto mutations = doc::Items(spec, "mutations");
+  const auto mutations = model::CelSpec(spec).mutations();
   for (std::size_t i = 0; i < mutations.size() && !errors.enough(); ++i) {
     LoadMutation(mutations[i], Index("spec.mutations", i), scope, policy, errors);
   }
@@ -103,7 +102,6 @@ class MutatingLoader final : public KindLoader {
                                      FieldErrors& errors) const override {
     auto policy = std::make_unique<MutatingPolicy>();
     LoadCommon(object, *policy, errors);
-    policy->mode = Mode::kKubernetes;
     policy->deny = false;  // the kind has no validationActions
     if (errors.enough()) return policy;
     const doc::Value spec = SpecOf(object);
@@ -112,11 +110,11 @@ class MutatingLoader final : public KindLoader {
       RefuseJsonMutation(errors);
       return policy;
     }
-    const doc::Value evaluation = doc::MapAt(spec, "evaluation");
-    policy->replace_atomics = BoolAt(evaluation, "useServerSideApply", false);
-    policy->reinvoke_if_needed = spec.StringAt("reinvocationPolicy") == "IfNeeded";
-    policy->skip_background_requests = BoolAt(evaluation, "skipBackgroundRequests", true);
-    policy->targets.are_mutated = IsEnabled(evaluation, "mutateExisting", false);
+    const model::CelSpec decoded(spec);
+    policy->replace_atomics = decoded.replaces_atomics();
+    policy->reinvoke_if_needed = decoded.reinvokes();
+    policy->skip_background_requests = decoded.skips_background_requests();
+    policy->targets.are_mutated = decoded.mutates_existing();
     CompileSections(spec, *policy, errors);
     if (errors.enough()) return policy;
     CheckConditions(spec, *policy, errors);

@@ -21,6 +21,7 @@
 #include "base/arena.h"
 #include "doc/value.h"
 #include "match/match_resources.h"
+#include "model/cel_spec.h"
 #include "policy/common/expression.h"
 #include "policy/common/family.h"
 #include "policy/kyverno/cel/exceptions.h"
@@ -29,12 +30,7 @@
 
 namespace portcullis::policy::kyverno {
 
-enum class Mode : std::uint8_t {
-  kKubernetes,
-  kJson,   // any document, without a request
-  kHttp,   // requests that a proxy asks about
-  kEnvoy,  // the same in Envoy's form
-};
+using model::Mode;
 
 // The cost that Kyverno allows each expression of the kinds that it limits (2.3). The others still
 // end, far beyond what any policy needs.

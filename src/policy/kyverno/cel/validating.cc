@@ -3,6 +3,7 @@
 #include <string>
 
 #include "cel/kyverno/authz.h"
+#include "model/cel_spec.h"
 #include "policy/common/expression.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/cel/evaluate.h"
@@ -78,7 +79,7 @@ void CompileAuthz(const doc::Value& spec, ValidatingPolicy& policy, FieldErrors&
   Scope scope(cel::KyvernoAuthzEnvironment(ModeOf(policy)), policy);
   policy.match_conditions = CompileConditions(spec, "matchConditions", scope, errors);
   if (!errors.enough()) CompileVariables(spec, scope, policy, errors);
-  const auto items = doc::Items(spec, "validations");
+  const auto items = model::CelSpec(spec).validations();
   for (std::size_t i = 0; i < items.size() && !errors.enough(); ++i) {
     policy.answers.push_back(scope.Compile(items[i].StringAt("expression"), ResultType::kAny,
                                            Child(Index("spec.validations", i), "expression"),
@@ -178,7 +179,7 @@ ValidationResult ViolationOf(const Validation& validation, std::size_t index,
 std::vector<Validation> CompileValidations(const doc::Value& spec, const Scope& scope,
                                            FieldErrors& errors) {
   std::vector<Validation> out;
-  const auto items = doc::Items(spec, "validations");
+  const auto items = model::CelSpec(spec).validations();
   for (std::size_t i = 0; i < items.size() && !errors.enough(); ++i) {
     out.push_back(CompileValidation(items[i], Index("spec.validations", i), scope, errors));
   }

@@ -8,6 +8,7 @@
 #include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/path.h"
+#include "model/cel_spec.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/cel/load.h"
 
@@ -45,7 +46,7 @@ void LoadSparing(const KindLoader& loader, const doc::Value& object, PolicyCommo
   policy.spares_controllers =
       autogen::SparesControllers(object) &&
       (mutates || loader.verb() == Verb::kValidate || loader.verb() == Verb::kVerifyImages);
-  const bool has_targets = doc::LookupKeys(object, {"spec", "targetMatchConstraints"}) != nullptr;
+  const bool has_targets = static_cast<bool>(model::CelSpec::Of(object).targets());
   match::AdmissionRequest deployment;
   deployment.resource = {"apps", "v1", "deployments"};
   deployment.ns = "default";
@@ -97,7 +98,7 @@ void AddVariants(const KindLoader& loader, const doc::Value& object, base::Arena
   }
   for (const autogen::Variant& variant : generated.variants) {
     // A Pod rule without operations gives variants that match nothing.
-    if (doc::Member(variant.spec, "matchConstraints") == nullptr) continue;
+    if (!model::CelSpec(variant.spec).constraints()) continue;
     policy.variants.push_back(CompileVariant(loader, object, variant, documents));
   }
 }

@@ -73,6 +73,7 @@ void AddRow(const Policy& policy, const RuleAnswer& answer, Action action, base:
   row.message = kyverno::MessageOf(result.properties, row.outcome,
                                    result.unfilled.empty() ? result.message : result.unfilled);
   row.message_error = result.message_error;
+  row.lacks_digest = result.lacks_digest;
   // The failure action does not decide what happens when a mutation fails.
   if (answer.rule->kind != RuleKind::kMutate && answer.rule->kind != RuleKind::kMutateExisting)
     row.action = ActionName(action);

@@ -151,8 +151,8 @@ RuleType TypeOfRule(const model::Rule& rule) {
 // Records how a `generate` block produces its objects: whether it clones them, keeps them
 // synchronized, and leaves them behind when the policy is deleted.
 void ReadDownstreams(const model::Generation& generate, FollowUpRule& out) {
-  out.synchronizes = doc::BoolAt(generate.value, "synchronize");
-  out.orphans = doc::BoolAt(generate.value, "orphanDownstreamOnPolicyDelete");
+  out.synchronizes = generate.synchronizes;
+  out.orphans = generate.orphans;
   for (const model::Generation& part : generate.parts()) {
     out.clones_list = out.clones_list || part.clone_list;
     out.has_sources = out.has_sources || out.clones_list || part.clone;
@@ -182,14 +182,11 @@ FollowUp FollowUpOf(const Value& spec, const model::Rule& decoded,
   out.name = decoded.name;
   out.generates = decoded.type == model::RuleType::kGenerate;
   ReadDownstreams(decoded.generate, out);
-  out.applies = doc::BoolAt(spec, "useServerSideApply");
-  out.on_existing = out.generates ? BoolAt(decoded.generate.value, "generateExisting",
-                                           doc::BoolAt(spec, "generateExisting") ||
-                                               doc::BoolAt(spec, "generateExistingOnPolicyUpdate"))
-                                  : BoolAt(decoded.mutate.value, "mutateExistingOnPolicyUpdate",
-                                           doc::BoolAt(spec, "mutateExistingOnPolicyUpdate"));
-  out.on_requests = BoolAt(spec, "admission", true);
-  out.skips_own_requests = BoolAt(rule, "skipBackgroundRequests", true);
+  const model::Settings settings = model::DecodeSettings(spec);
+  out.applies = settings.uses_server_side_apply;
+  out.on_existing = settings.RunsOnExisting(decoded);
+  out.on_requests = settings.on_admission;
+  out.skips_own_requests = decoded.skips_background_requests;
 
   const Block block = Block::Compile(follow_up.match);
   AddToIndex(block, follow_up.index.emplace());
@@ -209,7 +206,7 @@ FollowUp FollowUpOf(const Value& spec, const model::Rule& decoded,
   out.has_random_context =
       context != nullptr && (ReadsOfVariables(*context).random || ReadsOfEntryQueries(rule).random);
 
-  std::vector definition{rule, MapAt(spec, "webhookConfiguration"), Value::Bool(out.on_existing)};
+  std::vector definition{rule, settings.webhook, Value::Bool(out.on_existing)};
   // An earlier rule can take a trigger from this one, which then stops wanting its objects.
   if (out.synchronizes && spec.StringAt("applyRules") == "One") {
     for (const FollowUp& other : earlier) {
@@ -264,7 +261,7 @@ std::string SyntaxErrorIn(const Value& part) {
 PolicyFacts FactsOf(const Value& document, base::Arena& arena) {
   const Value spec = MapAt(document, "spec");
   PolicyFacts out;
-  out.allows_scans = BoolAt(spec, "background", true);
+  out.allows_scans = model::DecodeSettings(spec).in_background;
   out.schedule = spec.StringAt("schedule");
   out.propagation = spec.StringAt("deletionPropagationPolicy");
   if (const Value* selection = doc::Member(spec, "match")) {

@@ -203,7 +203,7 @@ class GenerateBody final : public RuleBody {
   GenerateBody(const model::Generation& generate, CompileContext& compile)
       : spec_(CompileSpec(generate.value, compile.arena)),
         has_loops_(generate.has_loops),
-        synchronize_(BoolAt(generate.value, "synchronize", false)) {
+        synchronize_(generate.synchronizes) {
     for (const model::Generation& loop : generate.loops) {
       loops_.push_back(
           {Loop::Compile(loop.value, loop.path, compile), CompileSpec(loop.value, compile.arena)});

@@ -5,6 +5,8 @@
 
 #include "doc/accessors.h"
 #include "doc/path.h"
+#include "model/cel_spec.h"
+#include "model/policy.h"
 #include "model/template_entries.h"
 #include "policy/common/report_annotations.h"
 #include "policy/kyverno/classic/facts.h"
@@ -56,11 +58,11 @@ void ReadMetadata(const Value& document, Policy& policy) {
 
 void ReadSettings(const Value& spec, Policy& policy) {
   policy.apply_one = spec.StringAt("applyRules") == "One";
-  policy.admission = doc::BoolAt(spec, "admission", true);
-  policy.info.background_only = !policy.admission;
-  policy.background = doc::BoolAt(spec, "background", true);
-  policy.emit_warning = doc::BoolAt(spec, "emitWarning", false);
   const model::Settings settings = model::DecodeSettings(spec);
+  policy.admission = settings.on_admission;
+  policy.info.background_only = !policy.admission;
+  policy.background = settings.in_background;
+  policy.emit_warning = doc::BoolAt(spec, "emitWarning", false);
   policy.action = settings.actions.action();
   policy.overrides = ReadOverrides(settings.actions);
   policy.fail = !settings.ignores_errors;
@@ -85,11 +87,10 @@ std::unique_ptr<const RuleBody> CompileBody(const model::Rule& rule, CompileCont
 
 // The parameters of `validate.cel`.
 void AddParams(const Value& cel, Policy& policy) {
-  const Value* kind = doc::Member(cel, "paramKind");
-  if (kind == nullptr) return;
-  const Value* ref = doc::Member(cel, "paramRef");
-  policy.params.push_back({kind->StringAt("apiVersion"), kind->StringAt("kind"),
-                           ref == nullptr ? std::string_view() : ref->StringAt("name")});
+  const Value kind = model::CelSpec(cel).param_kind();
+  if (kind.is_null()) return;
+  policy.params.push_back({kind.StringAt("apiVersion"), kind.StringAt("kind"),
+                           model::CelSpec(cel).param_ref().StringAt("name")});
 }
 
 std::span<const std::string_view> KeepTemplateNames(const Value& document, base::Arena& arena) {
@@ -130,7 +131,7 @@ std::unique_ptr<const Rule> CompileRule(const Value& document, const Reads& poli
   if (const Value* properties = doc::Member(rule, "reportProperties")) {
     out->report_properties = variables::Template::Compile(*properties, {.path = {}}, arena);
   }
-  out->skip_background_requests = doc::BoolAt(rule, "skipBackgroundRequests", true);
+  out->skip_background_requests = decoded.skips_background_requests;
   out->has_action = static_cast<bool>(decoded.actions.declared);
   out->action = decoded.actions.action();
   out->overrides = ReadOverrides(decoded.actions);

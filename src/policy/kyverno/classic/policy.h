@@ -39,6 +39,7 @@ struct RuleResult {
   Outcome outcome = Outcome::kPass;
   // A value was refused for its size, so an error denies under Ignore too.
   bool is_oversized = false;
+  bool lacks_digest = false;  // see ResultRow
   std::string_view message;
   // Of a message with a variable that cannot be filled: the text as its author wrote it. Reports
   // show it; webhooks answer as Kyverno, which leaves the text out.

@@ -8,6 +8,7 @@
 #include "doc/path.h"
 #include "doc/value.h"
 #include "json/json.h"
+#include "model/cel_spec.h"
 #include "policy/kyverno/classic/match.h"
 #include "policy/kyverno/classic/policy_checks.h"
 #include "policy/native/validating/type_check.h"
@@ -152,7 +153,7 @@ void WarnOfTypes(const CheckedPolicy& policy, std::vector<std::string>& warnings
       if (!text.empty()) input.expressions.push_back({path + "." + name, text});
     }
   }
-  for (const Value& variable : doc::Items(*cel, "variables")) {
+  for (const Value& variable : model::CelSpec(*cel).variables()) {
     input.variables.push_back({variable.StringAt("name"), variable.StringAt("expression")});
   }
   if (const Value* param = doc::Member(*cel, "paramKind")) {

@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "model/policy.h"
 #include "policy/common/unknown_namespace.h"
 #include "policy/native/common/scope.h"
 
@@ -11,13 +12,11 @@ namespace portcullis::policy::kyverno::classic {
 RequestConditions RequestConditions::Compile(const doc::Value& spec, FieldErrors& errors) {
   constexpr std::string_view kPath = "spec.webhookConfiguration.matchConditions";
   RequestConditions out;
-  const doc::Value* webhook = doc::Member(spec, "webhookConfiguration");
-  const doc::Value* conditions =
-      webhook == nullptr ? nullptr : doc::Member(*webhook, "matchConditions");
-  if (conditions == nullptr) return out;
+  const model::Field conditions = model::DecodeSettings(spec).request_conditions;
+  if (!conditions) return out;
   native::PolicyScope scope(false);
   FieldErrors found;
-  out.core_.match_conditions = native::LoadMatchConditions(scope, *conditions, kPath, found);
+  out.core_.match_conditions = native::LoadMatchConditions(scope, conditions.value, kPath, found);
   if (found.empty()) return out;
   std::string text = "match conditions compilation errors: [";
   for (const base::Error& error : found.list()) {

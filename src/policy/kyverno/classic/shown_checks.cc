@@ -49,6 +49,7 @@ void ComparisonWatch::Pattern(std::string_view path, const Value& pattern, const
     shown.path = PathInPolicy(path);
     shown.text = member.path + " fits " + member.wanted;
     shown.holds = member.fits;
+    shown.is_shape = member.is_shape;
     shown.parts.emplace_back(std::string(subject_name) + "." + member.path, member.found);
     observer_.ObserveComparison(shown);
   }

@@ -8,6 +8,7 @@
 #include "doc/accessors.h"
 #include "doc/edit.h"
 #include "model/field_names.h"
+#include "model/policy.h"
 #include "policy/kyverno/classic/policy_checks.h"
 
 namespace portcullis::policy::kyverno::classic {
@@ -120,7 +121,7 @@ void CheckActions(const CheckedPolicy& policy, FieldErrors& errors) {
 // ---- where a policy is used ---------------------------------------------------------------------
 
 void CheckUse(const CheckedPolicy& policy, FieldErrors& errors) {
-  if (doc::BoolAt(policy.spec, "admission", true)) return;
+  if (policy.decoded.settings.on_admission) return;
   if (!policy.background) {
     return errors.Refused("spec.background",
                           "disabling both admission and background processing is not allowed");
@@ -164,9 +165,8 @@ bool CheckUpdate(const model::Policy& policy, const Value& replaced, base::Arena
   if (!replaced.is_map()) return false;
   const Value* spec = doc::Member(replaced, "spec");
   const model::Policy previous = model::DecodePolicy(spec == nullptr ? Value() : *spec);
-  const bool synchronizes = std::ranges::any_of(previous.rules, [](const model::Rule& rule) {
-    return doc::BoolAt(rule.generate.value, "synchronize");
-  });
+  const bool synchronizes = std::ranges::any_of(
+      previous.rules, [](const model::Rule& rule) { return rule.generate.synchronizes; });
   const std::vector<KeptParts> before = PartsOf(previous, synchronizes, arena);
   const std::vector<KeptParts> now = PartsOf(policy, synchronizes, arena);
   const auto keeps_all = [&](Value KeptParts::* part) {
@@ -227,7 +227,7 @@ void ValidatePolicy(const Value& document, const Surroundings& surroundings, bas
                              namespaced,
                              ns.empty() ? "default" : ns,
                              KnownKinds(surroundings),
-                             doc::BoolAt(*spec, "background", true),
+                             model::DecodeSettings(*spec).in_background,
                              model::DecodePolicy(*spec)};
   WarnOfActions(policy.decoded, warnings);
   CheckVariables(policy, arena, errors);

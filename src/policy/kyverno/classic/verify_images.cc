@@ -127,8 +127,11 @@ class ImagesRun {
         if (entry.verify_digest() && image.digest.empty() &&
             !(entry.mutate_digest() && KeepsTag(image))) {
           const std::string_view problem = PinningProblem(entry, image);
-          if (problem.empty())
-            return Add(entry, image, Outcome::kFail, {"missing digest for ", image.name});
+          if (problem.empty()) {
+            Add(entry, image, Outcome::kFail, {"missing digest for ", image.name});
+            out_.back().lacks_digest = true;
+            return;
+          }
           Undecided(entry, image, run_.Join({"missing digest for ", image.name, ": ", problem}));
           continue;
         }

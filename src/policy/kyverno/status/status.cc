@@ -12,6 +12,7 @@
 #include "doc/edit.h"
 #include "go/time.h"
 #include "json/json.h"
+#include "model/cel_spec.h"
 #include "model/policy.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/cel/load.h"
@@ -43,11 +44,8 @@ const PolicyKind* KindWithStatus(const Value& policy) {
   return policy.StringAt("apiVersion").starts_with(group) ? kind : nullptr;
 }
 
-Value EvaluationOf(const Value& policy) { return doc::MapAt(SpecOf(policy), "evaluation"); }
-
 bool EvaluatesKubernetesObjects(const Value& policy) {
-  const std::string_view mode = EvaluationOf(policy).StringAt("mode");
-  return mode != "JSON" && mode != "HTTP" && mode != "Envoy";
+  return model::ModeOf(policy) == model::Mode::kKubernetes;
 }
 
 std::set<std::string> DistinctStrings(const Value& object, std::string_view list) {
@@ -178,13 +176,13 @@ class PolicyStatusBuilder : DocumentLiterals {
 
   Value ConditionStatus() {
     const Value stored = doc::MapAt(doc::MapAt(policy_, "status"), "conditionStatus");
-    const Value evaluation = EvaluationOf(policy_);
+    const auto spec = model::CelSpec::Of(policy_);
     doc::ListBuilder conditions;
-    if (IsEnabled(evaluation, "admission") && EvaluatesKubernetesObjects(policy_)) {
+    if (spec.on_admission() && EvaluatesKubernetesObjects(policy_)) {
       conditions.Add(Condition(stored, "WebhookConfigured", enforced_,
                                enforced_ ? "Webhook configured." : facts_.error));
     }
-    const bool scanned = IsEnabled(evaluation, "background");
+    const bool scanned = spec.in_background();
     const bool granted = !scanned || facts_.missing.empty();
     std::string message = "Policy is ready for reporting.";
     if (!scanned) message = "Background scanning disabled; reporting permissions not required.";
@@ -259,21 +257,19 @@ std::vector<ReportedResource> ReportedResources(const doc::Value& policy) {
   const PolicyKind* kind = KindWithStatus(policy);
   // The triggers of a GeneratingPolicy are not scanned.
   if (kind == nullptr || kind->has_rules || kind->verb == Verb::kGenerate ||
-      !IsEnabled(EvaluationOf(policy), "background") || !EvaluatesKubernetesObjects(policy)) {
+      !model::CelSpec::Of(policy).in_background() || !EvaluatesKubernetesObjects(policy)) {
     return {};
   }
-  std::vector<ReportedResource> out =
-      ResourcesOfRules(doc::MapAt(SpecOf(policy), "matchConstraints"));
+  std::vector<ReportedResource> out = ResourcesOfRules(model::CelSpec::Of(policy).constraints());
   // Leave out subresources. No scan reads them, and `get` on pods/exec would allow running
   // commands.
   std::erase_if(out, [](const ReportedResource& one) { return one.resource.contains('/'); });
   return out;
 }
 
-std::vector<ReportedResource> ResourcesOfRules(const Value& constraints) {
+std::vector<ReportedResource> ResourcesOfRules(const model::Constraints& constraints) {
   std::set<ReportedResource> out;
-  for (const Value& rule : doc::Items(constraints, "resourceRules"))
-    AddReportedResources(rule, out);
+  for (const Value& rule : constraints.rules()) AddReportedResources(rule, out);
   return {out.begin(), out.end()};
 }
 

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "doc/value.h"
+#include "model/cel_spec.h"
 
 namespace portcullis::policy::kyverno {
 
@@ -65,7 +66,7 @@ bool ReportsReadiness(const doc::Value& policy);
 
 // Returns the resources that the `resourceRules` of match constraints name, sorted and without
 // duplicates.
-std::vector<ReportedResource> ResourcesOfRules(const doc::Value& constraints);
+std::vector<ReportedResource> ResourcesOfRules(const model::Constraints& constraints);
 
 // Returns the resources on which the condition RBACPermissionsGranted needs kReportingVerbs, sorted
 // and without duplicates. The list is empty for policies that lack this condition or are not

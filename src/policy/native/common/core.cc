@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "model/cel_spec.h"
 #include "policy/common/report_annotations.h"
 #include "policy/native/common/validate.h"
 
@@ -29,7 +30,7 @@ void LoadPolicyCore(const doc::Value& policy, const MatchResourcesRules& rules, 
   }
   const doc::Value& spec = SpecOf(policy);
   ValidateFailurePolicy(spec, errors);
-  core.fail = spec.StringAt("failurePolicy") != "Ignore";
+  core.fail = !model::CelSpec(spec).ignores_errors();
   core.info.fails_open = !core.fail;
   if (const doc::Value* param_kind = doc::Member(spec, "paramKind"); param_kind != nullptr) {
     ValidateParamKind(*param_kind, "spec.paramKind", errors);

@@ -1,6 +1,7 @@
 #include <utility>
 
 #include "go/text.h"
+#include "model/cel_spec.h"
 #include "policy/native/common/loader.h"
 #include "policy/native/mutating/family.h"
 #include "policy/native/mutating/policy.h"
@@ -54,7 +55,7 @@ void LoadMutation(const doc::Value& value, std::string_view path, PolicyScope& s
 
 void LoadMutations(const doc::Value& spec, PolicyScope& scope, MutatingPolicy& policy,
                    FieldErrors& errors) {
-  const auto items = doc::Items(spec, "mutations");
+  const auto items = model::CelSpec(spec).mutations();
   if (items.empty()) {
     errors.Required("spec.mutations", "mutations must contain at least one item");
   }
@@ -71,7 +72,7 @@ void LoadReinvocationPolicy(const doc::Value& spec, MutatingPolicy& policy, Fiel
   } else if (value != "Never" && value != "IfNeeded") {
     errors.Unsupported("spec.reinvocationPolicy", value, {"IfNeeded", "Never"});
   }
-  policy.reinvoke_if_needed = value == "IfNeeded";
+  policy.reinvoke_if_needed = model::CelSpec(spec).reinvokes();
 }
 
 class MutatingLoader final : public NativeLoader<MutatingPolicy, BindingCore> {
@@ -86,7 +87,7 @@ class MutatingLoader final : public NativeLoader<MutatingPolicy, BindingCore> {
     LoadPolicyCore(object, {.rules_required = true, .delete_allowed = false}, policy.core, errors);
     PolicyScope scope(static_cast<bool>(policy.core.param_kind));
     LoadPolicyExpressions(object, scope, policy.core, errors);
-    if (policy.core.variables.empty() && doc::Items(spec, "variables").empty()) {
+    if (policy.core.variables.empty() && model::CelSpec(spec).variables().empty()) {
       scope.DeclareNoVariables();
     }
     LoadMutations(spec, scope, policy, errors);

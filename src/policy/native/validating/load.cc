@@ -4,6 +4,7 @@
 #include "base/shorten.h"
 #include "go/text.h"
 #include "json/json.h"
+#include "model/cel_spec.h"
 #include "policy/native/common/loader.h"
 #include "policy/native/validating/family.h"
 #include "policy/native/validating/policy.h"
@@ -120,8 +121,8 @@ void LoadPolicy(const doc::Value& object, Policy& policy, FieldErrors& errors) {
 
   const doc::Value* spec_member = doc::Member(object, "spec");
   const doc::Value spec = spec_member == nullptr ? doc::Value::EmptyMap() : *spec_member;
-  const auto validations = doc::Items(spec, "validations");
-  const auto annotations = doc::Items(spec, "auditAnnotations");
+  const auto validations = model::CelSpec(spec).validations();
+  const auto annotations = model::CelSpec(spec).audit_annotations();
   if (validations.empty() && annotations.empty()) {
     constexpr std::string_view kNothing =
         "validations or auditAnnotations must contain at least one item";
@@ -153,8 +154,7 @@ void LoadBinding(const doc::Value& object, Binding& binding, FieldErrors& errors
   LoadBindingCore(object, {.rules_required = false, .delete_allowed = true}, binding, errors);
   const doc::Value* spec = doc::Member(object, "spec");
   const std::string path = "spec.validationActions";
-  const auto actions =
-      spec == nullptr ? std::span<const doc::Value>() : doc::Items(*spec, "validationActions");
+  const auto actions = model::CelSpec::Of(object).written_actions();
   if (actions.empty()) {
     errors.Required(path);
     return;
