@@ -19,6 +19,7 @@
 #include "policy/common/kinds.h"
 #include "provider/providers.h"
 #include "schema/schema.h"
+#include "server/ignored_failures.h"
 #include "server/label_check.h"
 #include "server/policy_paths.h"
 #include "server/published_schemas.h"
@@ -99,19 +100,6 @@ bool MayIgnoreFailures(const Document& document) {
          document.root.Find("spec")->is_map() &&
          (document.role == input::DocumentRole::kKyvernoPolicy ||
           document.role == input::DocumentRole::kKyvernoCelPolicy);
-}
-
-// The policy with the failurePolicy Ignore, wherever it has its own.
-Value WithIgnoredFailures(const Value& policy, base::Arena& arena) {
-  const Value& spec = *policy.Find("spec");
-  const Value ignore = Value::String("Ignore");
-  const Value* own = spec.Find("webhookConfiguration");
-  const bool is_inner = own != nullptr && own->is_map() && own->Find("failurePolicy") != nullptr;
-  const Value changed = is_inner
-                            ? doc::WithEntry(arena, spec, "webhookConfiguration",
-                                             doc::WithEntry(arena, *own, "failurePolicy", ignore))
-                            : doc::WithEntry(arena, spec, "failurePolicy", ignore);
-  return doc::WithEntry(arena, policy, "spec", changed);
 }
 
 std::shared_ptr<const controllers::LoadedState> StateOf(const LoadedPolicies& loaded,

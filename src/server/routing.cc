@@ -8,6 +8,7 @@
 
 #include "controllers/native/translate.h"
 #include "json/json.h"
+#include "server/ignored_failures.h"
 #include "webhooks/known_needs.h"
 #include "webhooks/reach.h"
 
@@ -115,7 +116,9 @@ void Routing::Translate(std::vector<webhooks::PolicyNeed>& needs,
       form.problem = "at most " + std::to_string(kMaxTranslated) + " native policies are generated";
       continue;
     }
-    form = controllers::TranslateToNative(need.document, attached, types);
+    base::Arena arena;
+    form = controllers::TranslateToNative(WithStoredFailurePolicy(need.document, arena), attached,
+                                          types);
     need.alone = form.problem.empty();
     if (need.alone) ++translated;
   }

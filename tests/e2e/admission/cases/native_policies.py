@@ -245,3 +245,27 @@ def test_translations_decide_as_the_webhook(site):
     spec = site.get(native("vpol-p0"))["spec"]
     site.patch(native("vpol-p0"), {"spec": {"validations": [{"expression": "true"}]}})
     check("an edit is undone", eventually(lambda: site.get(native("vpol-p0"))["spec"] == spec))
+
+
+def test_ignoring_failures_keeps_the_failure_policy(site):
+    """A native policy needs no server, so --ignore-failures has no reason to weaken it."""
+    site.put(*grant("native", "admissionregistration.k8s.io", "*", "get list watch create patch delete"))
+    site.replica(*FLAGS, "--ignore-failures")
+    owned = "object.metadata.labels.owner != ''"
+    elsewhere = {"names": ["other"]}
+    cel = {"cel": {"generate": True, "expressions": [{"expression": owned}]}}
+    wanted = {"vpol-closed": "Fail", "vpol-open": "Ignore", "cpol-closed": "Fail", "cpol-inner": "Fail"}
+    site.put(
+        closed := validating("closed", owned, **autogen()),
+        validating("open", owned, failurePolicy="Ignore", **autogen()),
+        classic("closed", cel, match=elsewhere),
+        classic("inner", cel, match=elsewhere, spec={"webhookConfiguration": {"failurePolicy": "Fail"}}),
+    )
+
+    def generated():
+        return {name: site.get(native(name)).get("spec", {}).get("failurePolicy") for name in wanted}
+
+    check("each has its stored failurePolicy", eventually(lambda: generated() == wanted), generated())
+    check("so an error denies", eventually(lambda: "vpol-closed" in site.create(config_map("c")).message))
+    site.patch(closed, {"spec": {"failurePolicy": "Ignore"}})
+    check("until the policy is edited", eventually(lambda: site.create(config_map("c")).allowed), generated())
