@@ -8,6 +8,7 @@
 #include <string>
 
 #include "base/arena.h"
+#include "policy/common/reported_rule.h"
 #include "report/findings.h"
 #include "report/output.h"
 #include "report/writers.h"
@@ -114,7 +115,7 @@ class ReportWriter : public FileWriter {
     const Value item = resource.Build(arena_);
     out.Add("resources", doc::MakeList(arena_, {&item, 1}));
     out.Add("result", policy::OutcomeName(result.outcome));
-    add(out, "rule", result.rule);
+    add(out, "rule", policy::ReportedRule(result.info(), result.rule, result.outcome));
     out.Add("scored", Value::Bool(result.info().scored));
     // The CRD rejects a report with any other.
     if (IsKnownSeverity(result.info().severity)) add(out, "severity", result.info().severity);

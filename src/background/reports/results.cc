@@ -10,6 +10,7 @@
 #include "background/cluster/objects.h"
 #include "base/shorten.h"
 #include "json/json.h"
+#include "policy/common/reported_rule.h"
 
 namespace portcullis::background {
 
@@ -89,7 +90,7 @@ Value Finding::ToValue(base::Arena& arena) const {
   return MapWithoutUnset(arena,
                          {{"source", info.type->source},
                           {"policy", policy->Name()},
-                          {"rule", rule},
+                          {"rule", policy::ReportedRule(info, rule, outcome)},
                           {"result", policy::OutcomeName(outcome)},
                           {"message", message},
                           {"scored", info.scored ? Value::Bool(true) : Value()},

@@ -110,6 +110,8 @@ def test_reports_are_written_once(site, ns):
     replica = start(site, "--resync-interval=2s", "--exception-namespace=*")
     wanted = {"good": ["pass"], "bad": ["fail"]}
     becomes("existing objects are scanned", lambda: results(site, ns), wanted)
+    named = {result.get("rule") for report in items(site, ns) for result in report["results"]}
+    check("the rule has the name that Kyverno 1.20 gives it", named == {"validation"}, named)
     becomes("violations are counted by policy", lambda: violations(replica, "audit"), ["1"])
     stop(replica)
     replica.start()
