@@ -2,8 +2,8 @@
 #define PORTCULLIS_SERVER_OBSERVATION_H_
 
 // Counts what would have happened to each request under `serve --observe`, had policies been
-// enforced, and logs the requests that would not simply have been allowed. The class is
-// thread-safe.
+// enforced, and logs the requests that would not simply have been allowed. `migrate observed` reads
+// those lines (src/migrate/observed_log.h). The class is thread-safe.
 
 #include <array>
 #include <atomic>
@@ -12,17 +12,24 @@
 #include "telemetry/log.h"
 #include "telemetry/metrics.h"
 
+namespace portcullis::engine {
+enum class Part : std::uint8_t;
+}  // namespace portcullis::engine
+
 namespace portcullis::webhooks {
 struct Reply;
 }  // namespace portcullis::webhooks
 
 namespace portcullis::server {
 
+struct Review;
+
 class Observation {
  public:
   // Records one request. `has_verdict` is true if an enforcing server would have sent `reply`
-  // instead of an HTTP error. `is_complete` is true if every policy could be evaluated.
-  void Add(const webhooks::Reply& reply, bool has_verdict, bool is_complete, telemetry::Log& log);
+  // instead of an HTTP error.
+  void Add(const webhooks::Reply& reply, engine::Part part, bool has_verdict, const Review& review,
+           telemetry::Log& log);
   void AddMetrics(telemetry::MetricsText& out) const;
 
  private:

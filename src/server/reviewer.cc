@@ -308,7 +308,8 @@ Reviewer::Step Reviewer::Evaluate(const Attempt::Inputs& inputs,
     if (inputs.records()) return Record(inputs, reply, request.traceparent, answer);
     answer = Conclude(inputs, attempt, reply, request.traceparent);
     if (state_.observation && reply.http_status == 200) {
-      state_.observation->Add(reply, answer.status == 200, review.undecided.empty(), state_.log);
+      state_.observation->Add(reply, inputs.endpoint.part(), answer.status == 200, review,
+                              state_.log);
       answer = {.status = reply.http_status,
                 .content_type = reply.content_type,
                 .headers = inputs.generation.header,

@@ -244,6 +244,13 @@ base::Result<void> ClusterClient::List(const ApiResource& resource, const ListOp
   return {};
 }
 
+base::Result<std::string> ClusterClient::GetText(const std::string& path) {
+  net::HttpResponse response = Exchange({.target = path, .accept = "*/*"});
+  if (response.status == 200 && response.error.empty()) return std::move(response.body);
+  base::Arena arena;
+  return ErrorOf("get " + path, kube::ReadAnswer(response, arena));
+}
+
 base::Result<Value> ClusterClient::ListOne(const ObjectRef& object, base::Arena& arena) {
   Value found;
   const ListOptions options{.ns = object.ns, .name = object.name};

@@ -100,6 +100,8 @@ class ClusterClient final : private provider::Clock {
   // Returns null if the object does not exist.
   base::Result<doc::Value> Get(const std::string& path, base::Arena& arena,
                                std::string_view accept = "application/json");
+  // Returns a response that is not an object, such as the log of a Pod.
+  base::Result<std::string> GetText(const std::string& path);
   // Visits each object, page by page, until `visit` returns false.
   base::Result<void> List(const ApiResource& resource, const ListOptions& options,
                           const std::function<bool(const doc::Value& object)>& visit);

@@ -89,6 +89,8 @@ struct MigrateArgs {
   std::string stage;  // "1" to "5"; empty: any
   std::string wait = "0s";
   bool lists_sources = false;
+  std::vector<std::string> logs;  // empty: those of the replicas
+  std::string since;
   std::string table;
   std::string mismatches;
   bool shows_rules = false;

@@ -30,6 +30,7 @@ int RunDiff(const Args& args);
 int RunScanPlan(const Args& args);
 int RunScanCompare(const Args& args);
 int RunMigrateCheck(const Args& args);
+int RunMigrateObserved(const Args& args);
 int RunMigratePlan(const Args& args);
 int RunMigrateStatus(const Args& args);
 int RunExplain(const Args& args);

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_CLI_COMMANDS_MIGRATION_SITE_H_
 #define PORTCULLIS_CLI_COMMANDS_MIGRATION_SITE_H_
 
-// Gives `migrate plan` and `migrate status` access to the cluster, and loads its policies as the
+// Gives the `migrate` commands access to the cluster, and loads its policies as the
 // planned Portcullis server would. Not thread-safe.
 
 #include <memory>

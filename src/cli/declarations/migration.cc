@@ -98,6 +98,31 @@ void DeclareMigratePlan(Command& migrate, Parsed& parsed) {
   };
 }
 
+void DeclareMigrateObserved(Command& migrate, Parsed& parsed) {
+  Args& args = parsed.args;
+  Command& command = migrate.Add(
+      {.name = "observed",
+       .summary = "List the observed requests that Portcullis would deny, but Kyverno admitted",
+       .run = RunMigrateObserved,
+       .statuses = {"the cluster has refused every request that Portcullis would have denied",
+                    "there is a difference, an undecided request, or a gap in the logs",
+                    "a log or the cluster could not be read"},
+       .examples = {"portcullis migrate observed", "portcullis migrate observed --since 1h",
+                    "portcullis migrate observed --log portcullis.log -o json"},
+       .common = {"--since", "--log", "--context", "--namespace", "--verbose", "--output"}});
+  const FlagGroup flags = command.Group();
+  AddMigratedCluster(flags, args);
+  flags.Add("--since TIME", &args.migrate.since,
+            "leave out earlier requests: a duration such as 24h, or a time such as "
+            "2026-01-31T12:00:00Z");
+  flags.Add("--log FILE...", &args.migrate.logs,
+            "saved logs of the server, or -, to read instead of those of the running replicas");
+  AddNow(flags, args, "the time to use instead of the API server's");
+  AddOutput(command, parsed);
+  command.Group(kResultsGroup)
+      .Add("-v,--verbose", &args.verbose, "list every request, instead of five examples");
+}
+
 void DeclareMigrateStatus(Command& migrate, Parsed& parsed) {
   Args& args = parsed.args;
   Command& command = migrate.Add(
@@ -145,6 +170,7 @@ void DeclareMigrate(Command& program, Parsed& parsed) {
                "uninstall, rollback.sh goes back."});
   DeclareMigrateCheck(migrate, parsed);
   DeclareMigratePlan(migrate, parsed);
+  DeclareMigrateObserved(migrate, parsed);
   DeclareMigrateStatus(migrate, parsed);
 }
 
