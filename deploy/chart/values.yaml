@@ -107,7 +107,7 @@ scan:
   rules: [] # RBAC for resources that the ClusterRole `view` does not cover
   resources: {} # each shard's requests and limits; if empty, the top-level `resources`
 
-# Let the ClusterRole `view` read reports and namespaced policies, and `admin` write those policies.
+# Let the ClusterRole `view` read reports, policies and CEL exceptions, and `admin` write namespaced policies.
 userRoles: false
 # Bind your own roles to the release's accounts. With `namespace`, an entry is a RoleBinding.
 extraBindings: [] # Example: [{name: admin, roleRef: {kind: ClusterRole, name: admin}, accounts: [portcullis-controllers]}]

@@ -1,7 +1,7 @@
 # The codes of `migrate plan` and `migrate check`, by their usual level. After an edit, run tools/gen_reference.py.
 attention:
   policy-broken: A policy does not load. This blocks the cut-over
-  policy-asleep: Portcullis would apply a `kyverno.io` policy or exception that Kyverno 1.20 ignores. The cut-over is blocked until you delete it, or accept it as the message describes
+  policy-asleep: Portcullis would apply a `kyverno.io` policy or exception that Kyverno 1.20 ignores, or a namespaced policy while Kyverno has those switched off. The cut-over is blocked until you delete it, or accept it as the message describes
   exception-broken: A PolicyException does not load
   exception-expired: The TTL label of a PolicyException has run out, so it will no longer exempt objects from validation or image verification
   result-differs: Kyverno's report and Portcullis give an object different verdicts. `pass`, `skip` and no result count as the same verdict
@@ -29,6 +29,8 @@ attention:
   setting: The planned values cannot fully reproduce a setting of Kyverno, or Portcullis applies a setting in Kyverno's ConfigMap that Kyverno ignores
   cloud-identity: The planned values cannot fully reproduce Kyverno's cloud identity or registry login
   exception-starts: Exceptions that Kyverno ignores, and that Portcullis will apply
+  exception-ends: Exceptions that Kyverno applies, and that `exceptionNamespaces` in `my-values.yaml` leaves out
+  exceptions-everywhere: Exceptions from every namespace apply to every policy, so one tenant can switch off the policies of all. List the central namespaces instead, and turn on `selfServiceExceptions`
   not-carried-over: Objects of Kyverno's chart or release that Portcullis has no counterpart for, such as a FlowSchema
   pod-settings: Kyverno's Pods have settings that the planned values lack, such as pull secrets, annotations or labels. If only extra containers are missing, this is a note
   flux-dependent: A HelmRelease or Kustomization depends on Kyverno or checks its health. This blocks the removal of Kyverno from Git
@@ -41,7 +43,7 @@ attention:
   namespace-enforced: Policies will apply in Kyverno's namespace
   namespace-shared: Both engines share a namespace
   synchronized: Argo CD, Flux, Config Sync, Fleet, kapp or an operator manages Kyverno, and would start it again. Suspend that tool before the cut-over
-  untested-version: Kyverno is neither 1.19 nor 1.20. For 1.20, which is tested only against a simulation, this is a note
+  untested-version: Kyverno is neither 1.19 nor 1.20
 note:
   minor-difference: Portcullis evaluates the policy slightly differently from Kyverno. Only the order of a list differs, or the result for unusual requests, such as those that cause an error
   lookup: The planned values let policies read this resource

@@ -205,6 +205,8 @@ std::string Kyverno::Version() const {
   return std::string(image.substr(colon + (image.substr(colon).starts_with(":v") ? 2 : 1)));
 }
 
+bool Kyverno::HasExactVersion() const { return ParseMinorAndPatch(Version(), "1.").has_value(); }
+
 std::optional<MinorAndPatch> Kyverno::KnownVersion() const {
   if (const auto tag = ParseMinorAndPatch(Version(), "1.")) return tag;
   const std::string_view label = LabelsOf(admission().object).StringAt(kVersionLabel);

@@ -104,9 +104,17 @@ struct Kyverno {
   // Returns the version from the image's tag, or else from the version label. Returns nullopt if
   // neither has one.
   std::optional<MinorAndPatch> KnownVersion() const;
+  // Returns whether the image's tag tells the version, and with it the patch number.
+  bool HasExactVersion() const;
   // An unknown version counts as the newest, which needs the most care.
   bool IsOlderThan(MinorAndPatch version) const {
     return KnownVersion().value_or(version) < version;
+  }
+  // Returns whether Kyverno has the rules of 1.19.3 and 1.20.1 for CEL exceptions. Without
+  // --exceptionNamespace it then applies none, and with `*` an exception reaches only the
+  // namespaced policies of its own namespace.
+  bool ConfinesExceptions() const {
+    return !IsOlderThan({20, 1}) || (IsOlderThan({20, 0}) && !IsOlderThan({19, 3}));
   }
   // Returns whether the user has set --protectGenerationLabels=false.
   bool HasLabelProtectionOff() const;

@@ -14,6 +14,7 @@ namespace {
 // carry over.
 constexpr std::string_view kCarriedFlags =
     "allowHTTPInNamespacedPolicies, allowInsecureRegistry, allowedResults, backgroundScanInterval,"
+    "enableNamespacedPolicies, FLAG_ENABLE_NAMESPACED_POLICIES,"
     "enablePolicyException, enableReporting, enableTuf, exceptionNamespace,"
     "forceFailurePolicyIgnore, generateMutatingAdmissionPolicy, generateValidatingAdmissionPolicy,"
     "imagePullSecrets, imageVerifyCacheEnabled, imageVerifyCacheTTLDuration,"
@@ -25,10 +26,12 @@ constexpr std::string_view kCarriedFlags =
     "FLAG_PROTECT_GENERATION_LABELS, FLAG_PROTECT_MANAGED_RESOURCES";
 
 constexpr std::string_view kIrrelevantFlags =
-    // These flags tune Kyverno's workers, queues, caches and rates.
+    // These flags tune Kyverno's workers, queues, caches, rates and timeouts.
     "aggregationWorkers, autoMemLimitEnabled, autoMemLimitRatio, backgroundScanWorkers,"
     "clientRateLimitBurst, clientRateLimitQPS, crdWatcher, enableConfigMapCaching,"
     "eventsRateLimitBurst, eventsRateLimitQPS, genWorkers, imageVerifyCacheMaxSize,"
+    "imageDataCacheEnabled, imageDataCacheMaxSize, imageDataCacheTTLDuration,"
+    "imageDataCacheTagTTLDuration, imageVerifyNegativeCacheTTL, registryResponseHeaderTimeout,"
     "leaderElectionRetryPeriod, maxAdmissionReports, maxAuditCapacity, maxAuditWorkers,"
     "maxBackgroundReports, maxQueuedEvents, resyncPeriod, ttlReconciliationInterval,"
     // These flags are about Kyverno's own accounts, ports, certificates and startup.
@@ -72,12 +75,18 @@ constexpr FixedFlag kFixedFlags[] = {
      "object"},
     {"enableDeferredLoading", "FLAG_ENABLE_DEFERRED_LOADING", "true",
      "Portcullis loads a context entry only when a rule reads it, so an unused one cannot fail"},
+    {"enableMultiArchImageVerification", "FLAG_ENABLE_MULTI_ARCH_IMAGE_VERIFICATION", "false",
+     "Portcullis denies an image index whose platforms are signed but that is not signed itself; "
+     "sign the index"},
     {"enableTracing", "", "false", "Portcullis sends no traces"},
     {"excludeBootstrapResources", "", "false",
      "policies for Nodes and CertificateSigningRequests will be enforced, unless the ConfigMap "
      "filters those kinds"},
     {"httpAllowlist", "FLAG_HTTP_ALLOWLIST", "", kHostsInstead},
     {"httpBlocklist", "FLAG_HTTP_BLOCKLIST", "", kHostsInstead},
+    {"imageVerifyPayloadLimit", "", "0,10000000",
+     "Portcullis has a fixed limit for the size of an attestation; try your largest one with "
+     "portcullis apply --registry"},
     {"maxAPICallResponseLength", "", "2000000,10000000",
      "the memory limit of Portcullis bounds the responses to lookups; see resources.limits.memory"},
     {"maxGlobalContextEntries", "", "0", "Portcullis does not limit their number"},

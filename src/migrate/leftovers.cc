@@ -47,6 +47,15 @@ base::Result<void> FindChartObjects(const Survey& survey, Leftovers& out, Findin
             out.kept.insert(entry);
             findings.Note("kept", "RBAC", "the uninstall keeps these roles, which you have bound",
                           Describe(object));
+          } else if (!survey.grants.HasUserRoles() &&
+                     LabelsOf(object).StringAt("rbac.authorization.k8s.io/aggregate-to-view") ==
+                         "true") {
+            // The chart value userRoles cannot replace it, because that also lets `admin` write.
+            out.kept.insert(entry);
+            findings.Note("kept", "RBAC",
+                          "the uninstall keeps these roles, which let the role view read policies "
+                          "and reports",
+                          Describe(object));
           } else {
             out.objects.insert(entry);
           }

@@ -18,6 +18,12 @@ namespace portcullis::migrate {
 // my-values.yaml.
 base::Result<std::vector<std::string>> FindReplacedLists(const std::string& directory);
 
+// Fails if the values file at `path` is in the directory of a plan, and changing its text from
+// `before` to `after` would add a list that hides entries of a planned one. It accepts an empty
+// path, and the plan's chart-values.yaml, which is used alone.
+base::Result<void> RequirePlannedListsVisible(const std::string& path, std::string_view before,
+                                              std::string_view after);
+
 // Returns the content of a YAML or JSON file of the plan. Returns a null value if `directory` is
 // empty, or if it lacks the file, as the plan of an earlier release may.
 base::Result<doc::Value> ReadPlanFile(const std::string& directory, std::string_view name,

@@ -118,14 +118,41 @@ base::Result<background::StoredState> ReadJournalOf(background::ClusterClient& c
   return ReadState(client, place);
 }
 
+base::Result<controllers::Selection> ControllersOf(const Portcullis& portcullis) {
+  return controllers::Selection::Parse(
+      CommaItems(portcullis.webhook->program().Flag("controllers")));
+}
+
 }  // namespace
+
+bool AnyRuleNeedsPrediction(const background::Catalog& catalog,
+                            const controllers::Selection& enabled) {
+  return std::ranges::any_of(catalog.rules(), [&](const background::TriggerRule& rule) {
+    if (!rule.IsEnabled(enabled)) return false;
+    std::vector<Effect> effects;
+    AddRuleEffects(rule, effects);
+    // The prediction can hold the targets of any mutate-existing rule.
+    return !rule.generates || !effects.empty();
+  });
+}
+
+base::Result<bool> InstallationNeedsPrediction(background::ClusterClient& client,
+                                               const Portcullis& portcullis,
+                                               const background::PolicyView& view) {
+  PC_ASSIGN(const controllers::Selection enabled, ControllersOf(portcullis));
+  if (AnyRuleNeedsPrediction(*view.catalog, enabled)) return true;
+  PC_ASSIGN(const background::StoredState stored, ReadJournalOf(client, portcullis));
+  // The clones of a removed rule may still wait for their deletion. A rule without an API version
+  // comes from a file, which cannot be read here.
+  return std::ranges::any_of(stored.checkpoint.rules, [](const auto& one) {
+    return one.second.is_removed ? one.second.clones_list : one.second.api_version.empty();
+  });
+}
 
 base::Result<std::vector<Effect>> EffectsOfEndingPrediction(background::ClusterClient& client,
                                                             const Portcullis& portcullis,
                                                             background::PolicyView view) {
-  PC_ASSIGN(
-      controllers::Selection enabled,
-      controllers::Selection::Parse(CommaItems(portcullis.webhook->program().Flag("controllers"))));
+  PC_ASSIGN(controllers::Selection enabled, ControllersOf(portcullis));
   enabled.cleanup = enabled.ttl = false;
   view.own_namespace = portcullis.ns;
   std::vector<Effect> out;

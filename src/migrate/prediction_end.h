@@ -27,6 +27,15 @@ base::Result<std::vector<Effect>> EffectsOfEndingPrediction(background::ClusterC
                                                             const Portcullis& portcullis,
                                                             background::PolicyView view);
 
+// Returns true if the prediction can change what one of the enabled rules does.
+bool AnyRuleNeedsPrediction(const background::Catalog& catalog,
+                            const controllers::Selection& enabled);
+// Answers that question for an installation, whose journal may know further rules. The arguments
+// are those of EffectsOfEndingPrediction.
+base::Result<bool> InstallationNeedsPrediction(background::ClusterClient& client,
+                                               const Portcullis& portcullis,
+                                               const background::PolicyView& view);
+
 }  // namespace portcullis::migrate
 
 #endif  // PORTCULLIS_MIGRATE_PREDICTION_END_H_

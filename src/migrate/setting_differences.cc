@@ -67,24 +67,19 @@ void CheckSelectors(const Survey& survey, Findings& findings) {
 }
 
 void CheckKyvernoVersion(const Kyverno& kyverno, Findings& findings) {
-  const auto add_finding = [&](Level level, const char* message) {
-    findings.Add({level, "untested-version", "Kyverno " + kyverno.Version(), message});
+  const auto add_finding = [&](const char* message) {
+    findings.Attention("untested-version", "Kyverno " + kyverno.Version(), message);
   };
   if (!kyverno.KnownVersion()) {
     add_finding(
-        Level::kAttention,
         "neither its image nor its labels tell its version, so the plan assumes 1.20, which runs "
         "no classic policies");
   } else if (kyverno.IsOlderThan({19, 0})) {
-    add_finding(Level::kAttention,
-                "the migration from this version is not tested. Rehearse on a staging cluster, or "
-                "upgrade to 1.19, and no further: 1.20 no longer runs classic policies");
+    add_finding(
+        "the migration from this version is not tested. Rehearse on a staging cluster, or "
+        "upgrade to 1.19, and no further: 1.20 no longer runs classic policies");
   } else if (!kyverno.IsOlderThan({21, 0})) {
-    add_finding(Level::kAttention,
-                "the plan knows only Kyverno 1.19 and 1.20; rehearse on a staging cluster");
-  } else if (!kyverno.IsOlderThan({20, 0})) {
-    add_finding(Level::kNote,
-                "the migration from 1.20 is tested with a stand-in, and not with the real program");
+    add_finding("the plan knows only Kyverno 1.19 and 1.20; rehearse on a staging cluster");
   }
 }
 
@@ -128,23 +123,67 @@ void CheckFlags(const Survey& survey, Findings& findings) {
 
 void CheckExceptions(const Survey& survey, Findings& findings) {
   const Program admission = survey.kyverno.admission().program();
-  const std::vector<std::string>& granted = survey.exception_namespaces;
-  const bool is_guessed = admission.Switch("enablePolicyException", false) &&
-                          admission.Flag("exceptionNamespace").empty();
+  const auto planned = world::ExceptionSettings::OfServer(survey.exception_namespaces, false);
+  const world::ExceptionSettings chosen = survey.ChosenExceptionSettings();
+  const bool is_guessed =
+      !survey.exception_namespaces.empty() && admission.Flag("exceptionNamespace").empty();
   if (is_guessed)
-    findings.Attention("setting", "--exceptionNamespace",
-                       "without it, Kyverno applies CEL exceptions from all namespaces and no "
-                       "classic ones. Portcullis applies both from exceptionNamespaces, which now "
-                       "has the namespaces that hold CEL exceptions");
+    findings.Attention(
+        "setting", "--exceptionNamespace",
+        "without it, Kyverno before 1.19.3 and 1.20.1 applies CEL exceptions from "
+        "all namespaces, and no classic ones. Portcullis applies both from "
+        "exceptionNamespaces, which now has the namespaces that hold CEL exceptions");
+  if (std::ranges::count(chosen.namespaces, "*") != 0)
+    findings.Attention(
+        "exceptions-everywhere", "exceptionNamespaces: [\"*\"]",
+        "whoever may create a PolicyException in any namespace can switch off every policy, also "
+        "those of other tenants. Instead, list your central namespaces in my-values.yaml, and set "
+        "selfServiceExceptions: true, so that teams can exempt only their own workloads from the "
+        "policies that allow it; see docs/exceptions.md#self-service");
   for (const ExceptionPlace& exception : survey.exceptions) {
-    if (std::ranges::count(granted, exception.ns) + std::ranges::count(granted, "*") == 0) {
+    const bool is_applied = planned.Trusts(exception.ns) && !(is_guessed && exception.is_classic);
+    if (chosen.Trusts(exception.ns)) {
+      if (!is_applied)
+        findings.Attention("exception-starts", "PolicyExceptions",
+                           "Kyverno ignores these, and Portcullis will apply them",
+                           exception.description);
+    } else if (is_applied) {
+      findings.Attention(
+          "exception-ends", "PolicyExceptions",
+          std::string("Kyverno applies these, but exceptionNamespaces in my-values.yaml lacks "
+                      "their namespace. ") +
+              (chosen.self_service ? "They will exempt only objects of their own namespace, and "
+                                     "only from the validation of policies that allow self-service"
+                                   : "They will exempt nothing"),
+          exception.description);
+    } else if (chosen.self_service) {
+      findings.Attention("exception-starts", "PolicyExceptions",
+                         "Kyverno ignores these, and Portcullis will apply them to the policies "
+                         "that allow self-service",
+                         exception.description);
+    } else {
       findings.Note("exception-ignored", "PolicyExceptions",
                     "neither engine applies exceptions from these namespaces",
                     exception.description);
-    } else if (is_guessed && exception.is_classic) {
-      findings.Attention("exception-starts", "PolicyExceptions",
-                         "Kyverno ignores these, and Portcullis will apply them",
-                         exception.description);
+    }
+  }
+}
+
+// Reports each exception that names the namespaced policy of another namespace, if Kyverno keeps
+// it from that policy.
+void CheckExceptionReach(const Survey& survey, Findings& findings) {
+  if (!survey.kyverno.ConfinesExceptions() ||
+      std::ranges::count(survey.exception_namespaces, "*") == 0)
+    return;
+  const world::ExceptionSettings chosen = survey.ChosenExceptionSettings();
+  for (const background::PolicyEntry& policy : survey.catalog().policies()) {
+    const policy::PolicyInfo& info = *policy.info;
+    if (info.type->family != policy::Family::kKyvernoCel || info.ns.empty()) continue;
+    for (const std::string& key : info.exceptions) {
+      const std::string_view ns = std::string_view(key).substr(0, key.find('/'));
+      if (ns != info.ns && chosen.Trusts(ns))
+        AddDifference("exceptions-across-namespaces", "PolicyException " + key, policy.Describe(),
+                      findings);
     }
   }
 }
@@ -209,6 +248,7 @@ base::Result<void> FindSettingDifferences(const Survey& survey, Findings& findin
   CheckIgnoredValues(survey, findings);
   CheckSelectors(survey, findings);
   CheckExceptions(survey, findings);
+  CheckExceptionReach(survey, findings);
   CheckAccounts(survey, findings);
   return CheckNamespaces(survey, findings);
 }

@@ -76,12 +76,12 @@ void DescribeSleepingPolicies(const Survey& survey, Findings& findings) {
     if (entry.document.StringAt("kind") == "PolicyException")
       work[description] = WorkOfException(entry.document);
     work.try_emplace(description, "not load");
-    findings.Add(
-        {LevelOfSleeping(entry), "policy-asleep", description,
-         "Kyverno 1.20 and later do not run it. Under Portcullis it would " + work[description]});
+    findings.Add({LevelOfSleeping(entry), "policy-asleep", description,
+                  std::string(entry.who) + " do not run it. Under Portcullis it would " +
+                      work[description]});
   }
   if (survey.sleeping.all().empty()) return;
-  findings.Note("policy-asleep", "Classic policies",
+  findings.Note("policy-asleep", "Sleeping policies",
                 "Kyverno refuses edits of them. If another finding asks for one, save and delete "
                 "the policy now, and apply the corrected one after the cut-over");
   if (!survey.sleeping.Unaccepted().empty())
@@ -101,7 +101,9 @@ base::Result<void> TrySleepingPolicies(const Survey& survey, background::Evaluat
     options.purpose = policy::Purpose::kReport;
     options.part = part;
     options.reinvoke = false;
-    options.only = [](const policy::PolicyInfo& info) { return info.type->has_rules; };
+    options.only = [](const policy::PolicyInfo& info) {
+      return info.type->has_rules || !info.ns.empty();
+    };
     PC_ASSIGN(const engine::Answer answer, evaluator.Evaluate(request, options));
     // This is a set, so that an object counts once however many rules match it.
     std::set<std::pair<std::string, std::string_view>> effects;

@@ -25,6 +25,15 @@ base::Result<std::set<std::string>> ReadAcceptedPolicies(const std::string& dire
   return out;
 }
 
+// Kyverno writes this condition also if namespaced policies are off by default, without a flag.
+bool IsMarkedAsSwitchedOff(const Value& policy) {
+  return std::ranges::any_of(doc::Items(MapAt(policy, {"status", "conditionStatus"}), "conditions"),
+                             [](const Value& condition) {
+                               return condition.StringAt("type") == "NamespacedPoliciesEnabled" &&
+                                      condition.StringAt("status") == "False";
+                             });
+}
+
 }  // namespace
 
 base::Result<SleepingPolicies> SleepingPolicies::Read(background::ClusterClient& client,
@@ -33,6 +42,10 @@ base::Result<SleepingPolicies> SleepingPolicies::Read(background::ClusterClient&
                                                       base::Arena& arena) {
   SleepingPolicies out;
   PC_ASSIGN(const std::set<std::string> accepted, ReadAcceptedPolicies(directory));
+  const auto add = [&](const Value& object, std::string_view who) {
+    const std::string description = Describe(object);
+    out.all_[description] = {doc::DeepCopy(arena, object), accepted.contains(description), who};
+  };
   bool are_asleep = !kyverno.IsOlderThan({20, 0});
   for (const std::string_view plural : {"clusterpolicies", "policies", "clustercleanuppolicies",
                                         "cleanuppolicies", "policyexceptions"}) {
@@ -41,11 +54,23 @@ base::Result<SleepingPolicies> SleepingPolicies::Read(background::ClusterClient&
       const Value ready = ReadyConditionOf(object);
       if (ready.StringAt("status") == "False" && ready.StringAt("reason") == "Unsupported")
         are_asleep = true;
-      const std::string description = Describe(object);
-      out.all_[description] = {doc::DeepCopy(arena, object), accepted.contains(description)};
+      add(object, "Kyverno 1.20 and later");
     }));
   }
   if (!are_asleep) out.all_.clear();
+  // If only one controller has the flag, the policies run in part, which also needs a decision.
+  const bool has_flag = std::ranges::any_of(kComponents, [&](Component component) {
+    return !kyverno.ProgramOf(component).Switch("enableNamespacedPolicies", true,
+                                                "FLAG_ENABLE_NAMESPACED_POLICIES");
+  });
+  for (const std::string verb :
+       {"validating", "mutating", "generating", "deleting", "imagevalidating"}) {
+    PC_TRY(ListAll(client, "policies.kyverno.io", "namespaced" + verb + "policies", {},
+                   [&](const Value& object) {
+                     if (has_flag || IsMarkedAsSwitchedOff(object))
+                       add(object, "Kyverno's controllers, with namespaced policies switched off,");
+                   }));
+  }
   return out;
 }
 
@@ -73,15 +98,19 @@ base::Result<std::vector<std::string>> SleepingObstacles(background::ClusterClie
   base::Arena arena;
   PC_ASSIGN(const SleepingPolicies sleeping,
             SleepingPolicies::Read(client, found.kyverno, directory, arena));
-  const std::vector<std::string> unaccepted = sleeping.Unaccepted();
-  if (unaccepted.empty()) return out;
+  std::map<std::string_view, std::vector<std::string>> unaccepted;
+  for (const auto& [description, entry] : sleeping.all()) {
+    if (!entry.is_accepted) unaccepted[entry.who].push_back(description);
+  }
   constexpr std::size_t kNamed = 20;
-  out.push_back("Kyverno 1.20 and later do not run " + base::JoinSome(unaccepted, kNamed) +
-                (starts ? ", but Portcullis does; migrate plan shows what each would do. Delete "
-                          "each one, or accept it with a line in "
-                        : ", so a rollback stops them. To accept that, give each one a line in ") +
-                (std::filesystem::path(directory) / kAcceptedFile).string() +
-                (directory.empty() ? " of the plan, and pass --plan" : ""));
+  for (const auto& [who, descriptions] : unaccepted)
+    out.push_back(std::string(who) + " do not run " + base::JoinSome(descriptions, kNamed) +
+                  (starts
+                       ? ", but Portcullis does; migrate plan shows what each would do. Delete "
+                         "each one, or accept it with a line in "
+                       : ", so a rollback stops them. To accept that, give each one a line in ") +
+                  (std::filesystem::path(directory) / kAcceptedFile).string() +
+                  (directory.empty() ? " of the plan, and pass --plan" : ""));
   return out;
 }
 

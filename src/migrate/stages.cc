@@ -38,7 +38,8 @@ Value StageValues(const ChartValues& values, Stage stage, base::Arena& arena) {
   // The first stage must not pause the controllers. Even when guard.yaml refuses that stage, a
   // GitOps tool may still apply its Lease, which holds the pause.
   controllers.Set("paused", Value::Bool(stage == Stage::kEnforce));
-  if (stage == Stage::kWithoutPrediction) out.Set("predictKyverno", Value::Bool(false));
+  if (stage >= (values.needs_prediction ? Stage::kWithoutPrediction : Stage::kWithoutKyverno))
+    out.Set("predictKyverno", Value::Bool(false));
   if (stage >= Stage::kWithoutKyverno) {
     controllers.Remove("updateRequestsFrom");
     out.Set("kyvernoSettings", values.settings);
@@ -58,7 +59,7 @@ bool HasStage(const Portcullis& installed, Stage stage) {
   if (server.Switch("pause-controllers", false)) return stage == Stage::kEnforce;
   if (server.Flag("kyverno-config") != installed.ns + "/portcullis-settings")
     return stage == Stage::kControllers;
-  // A user's own values may end the prediction before the last stage.
+  // The prediction may end before the last stage.
   return stage == Stage::kWithoutKyverno ||
          (stage == Stage::kWithoutPrediction && !server.Switch("predict-kyverno", true));
 }

@@ -14,11 +14,15 @@ namespace {
 
 // Returns the namespaces from which Portcullis should apply PolicyExceptions, given the flags of
 // Kyverno's admission controller.
-std::vector<std::string> ExceptionNamespacesOf(const Program& admission,
+std::vector<std::string> ExceptionNamespacesOf(const Kyverno& kyverno,
                                                const std::vector<ExceptionPlace>& exceptions) {
+  const Program admission = kyverno.ProgramOf(Component::kAdmission);
   if (!admission.Switch("enablePolicyException", false)) return {};
   if (std::string ns = admission.Flag("exceptionNamespace"); !ns.empty()) return {std::move(ns)};
   // Without the flag Kyverno applies CEL exceptions from everywhere, and classic ones from nowhere.
+  // Its latest versions apply none. Only the image's tag tells the patch version, and dropping an
+  // exception on a guess could let a DeletingPolicy delete what it protects.
+  if (kyverno.HasExactVersion() && kyverno.ConfinesExceptions()) return {};
   std::set<std::string> used;
   for (const ExceptionPlace& exception : exceptions) {
     if (!exception.is_classic) used.insert(exception.ns);
@@ -71,7 +75,7 @@ base::Result<void> Survey::Read() {
 
   const Program admission = kyverno.ProgramOf(Component::kAdmission);
   const Program reports = kyverno.ProgramOf(Component::kReports);
-  exception_namespaces = ExceptionNamespacesOf(admission, exceptions);
+  exception_namespaces = ExceptionNamespacesOf(kyverno, exceptions);
   controllers.reports = kyverno.Uses(Component::kReports) && reports.Switch("policyReports", true);
   controllers.events = true;
   controllers.generate = controllers.mutate_existing = kyverno.Uses(Component::kBackground);
@@ -128,6 +132,13 @@ bool Survey::OwnValuesList(std::string_view list, std::string_view item) const {
   return std::ranges::any_of(StringsAt(own_values, list), [item](const std::string& entry) {
     return entry.substr(0, entry.find('@')) == item;
   });
+}
+
+world::ExceptionSettings Survey::ChosenExceptionSettings() const {
+  const bool is_replaced = FieldAt(own_values, "exceptionNamespaces").is_list();
+  return world::ExceptionSettings::OfServer(
+      is_replaced ? StringsAt(own_values, "exceptionNamespaces") : exception_namespaces,
+      doc::BoolAt(own_values, "selfServiceExceptions"));
 }
 
 bool Survey::IsOpenShift() const {

@@ -42,6 +42,9 @@ struct Survey {
   bool KyvernoAllowsTenantsHttp() const;
   // Returns whether Kyverno lets this policy call services.
   bool KyvernoAllowsCallsOf(const Value& policy) const;
+  // Returns which exceptions Portcullis will apply: those of `exception_namespaces`, unless
+  // my-values.yaml chooses others.
+  world::ExceptionSettings ChosenExceptionSettings() const;
   bool IsOpenShift() const;
   // Returns whether a list of my-values.yaml has the item. It ignores the `@NAMESPACE` of an entry
   // in `lookUp`.
@@ -59,9 +62,9 @@ struct Survey {
   std::vector<Value> accounts;
   std::vector<Value> context_entries;
   std::vector<ExceptionPlace> exceptions;
-  std::vector<std::string> exception_namespaces;
-  controllers::Selection controllers;  // The controllers that Kyverno runs.
-  controllers::Tuning tuning;          // The settings that Kyverno's flags call for.
+  std::vector<std::string> exception_namespaces;  // the planned value, as in Kyverno
+  controllers::Selection controllers;             // The controllers that Kyverno runs.
+  controllers::Tuning tuning;                     // The settings that Kyverno's flags call for.
 
   world::Builder* builder = nullptr;
   const background::PolicyView* view = nullptr;

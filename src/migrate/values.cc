@@ -20,6 +20,7 @@
 #include "migrate/permissions.h"
 #include "migrate/policy_findings.h"
 #include "migrate/policy_requirements.h"
+#include "migrate/prediction_end.h"
 #include "migrate/sizing.h"
 
 namespace portcullis::migrate {
@@ -289,7 +290,8 @@ ChartValues ChooseValues(const Survey& survey, const std::string& image, base::A
                          Findings& findings) {
   ValueChooser chooser(survey, arena, findings);
   return {chooser.Values(image), chooser.Controllers(), survey.grants.CopyBindings(arena, findings),
-          SettingsOf(survey.config, arena)};
+          SettingsOf(survey.config, arena),
+          AnyRuleNeedsPrediction(survey.catalog(), survey.controllers)};
 }
 
 Value SettingsOf(const Value& config, base::Arena& arena) {
@@ -326,13 +328,11 @@ base::Result<std::vector<std::string>> PolicyObstacles(const Survey& survey,
       if (std::ranges::count(out, obstacle) == 0) out.push_back(std::move(obstacle));
     }
   }
-  const auto covers = [](const std::vector<std::string>& list, const std::string& ns) {
-    return std::ranges::count(list, ns) + std::ranges::count(list, "*") != 0;
-  };
   std::set<std::string> missing_places;
-  const std::vector<std::string> granted = flag("exception-namespace");
+  const world::ExceptionSettings chosen = survey.ChosenExceptionSettings();
+  const auto granted = world::ExceptionSettings::OfServer(flag("exception-namespace"), false);
   for (const ExceptionPlace& exception : survey.exceptions) {
-    if (covers(survey.exception_namespaces, exception.ns) && !covers(granted, exception.ns))
+    if (chosen.Trusts(exception.ns) && !granted.Trusts(exception.ns))
       missing_places.insert(exception.ns);
   }
   if (!missing_places.empty()) lacks("the exceptionNamespaces " + base::Join(missing_places));

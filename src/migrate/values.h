@@ -18,6 +18,8 @@ struct ChartValues {
   Value controllers;  // added by the cut-over
   std::vector<Value> bindings;
   Value settings;  // kyvernoSettings, which the uninstall adds
+  // If false, the uninstall also ends the prediction of Kyverno (prediction_end.h).
+  bool needs_prediction = true;
 };
 
 // `image` is the image of Portcullis, and may be empty. The function blocks on the API server.

@@ -349,3 +349,29 @@ class ChartValues(Scenario):
             self.assertEqual(self.read("v.yaml"), text)
         self.write("broken.yaml", validating("q", "1 +"))
         self.assertEqual(self.cli("create chart-values p.yaml broken.yaml", 2, "broken.yaml:"), "")
+
+    def test_a_planned_list_is_not_hidden(self):
+        planned = controller("generate", rule("secrets", "get create update delete"))
+        self.write("plan/plan.json", '{"schema": "portcullis/migration-plan/v1"}')
+        self.write("plan/values.yaml", "lookUp: [pods]\n")
+        self.write("plan/controllers.yaml", planned)
+        self.write("plan/my-values.yaml", "replicas: 2\n")
+        self.write("generates.yaml", generates())
+        self.write("reads.yaml", calls(urlPath="/api/v1/nodes"))
+        for policy, flags, hidden in (
+            ("generates", "-f plan/my-values.yaml -o plan/my-values.yaml", "controllers.generate.rules"),
+            ("generates", "-f plan/my-values.yaml", "controllers.generate.rules"),
+            ("generates", "-o plan/more.yaml", "controllers.generate.rules"),
+            ("reads", "-f plan/controllers.yaml -o plan/controllers.yaml", "lookUp"),
+        ):
+            self.assertEqual(self.cli(f"create chart-values {policy}.yaml {flags}", 2, f"planned lists: {hidden}"), "")
+        self.assertEqual(self.read("plan/my-values.yaml"), "replicas: 2\n")
+        self.write("plan/my-values.yaml", "lookUp: [pods]\n")
+        extended = self.cli("create chart-values reads.yaml -f plan/my-values.yaml", 0)
+        self.assertEqual(sorted(yaml.safe_load(extended)["lookUp"]), ["nodes", "pods"])
+        self.write("plan/chart-values.yaml", planned)
+        self.cli("create chart-values generates.yaml -f plan/my-values.yaml", 2, "extend plan/chart-values.yaml")
+        extended = self.cli("create chart-values generates.yaml -f plan/chart-values.yaml", 0)
+        self.assertEqual(len(yaml.safe_load(extended)["controllers"]["generate"]["rules"]), 2)
+        self.write("plan/plan.json", '{"format_version": "1.2"}')
+        self.cli("create chart-values generates.yaml -f plan/my-values.yaml", 0)

@@ -5,7 +5,7 @@ import re
 import subprocess
 import sys
 
-from policy_samples import CEL, GIVE_AWAY, HOST_PID, QUIET, TABLE, deny, merging, mutating
+from policy_samples import CEL, GIVE_AWAY, HOST_PID, QUIET, TABLE, deny, generating, merging, mutating
 from scenario import PINNED, ROOT, Scenario, classic, deployment, obj, pod, validating
 
 import yaml
@@ -73,13 +73,36 @@ class MigrateCheck(Scenario):
             | {name for name, row in TABLE.items() if "undetected" in row},
             named,
         )
-        ending = self.cli("migrate check p.yaml -q", 0).partition("\nNot looked for, ")[2]
+        self.assertNotIn("Not looked for", self.cli("migrate check p.yaml", 0))
+        ending = self.cli("migrate check p.yaml -v", 0).partition("\nNot looked for, ")[2]
         self.assertRegex(ending, r"\n  \S.*\. See docs/differences.md#data-is-never-code\n")
         self.assertIn(
             "\n      If the value of a variable, such as an annotation of the object, contains {{ }} or", ending
         )
         self.assertRegex(ending, r"^.*\n(  \S.*\n      [A-Z][^`\n]+\.\n)+$")
         self.assertNotIn("](", ending)
+
+    def test_a_finding_names_only_the_cause_that_the_policy_has(self):
+        def causes(**selectors):
+            found = self.findings(generating(**selectors))
+            return [one["objects"] for one in found if one.get("difference") == "no-longer-generated"]
+
+        name = "kubernetes.io/metadata.name"
+        by_name = {"matchExpressions": [{"key": name, "operator": "NotIn", "values": ["kube-system"]}]}
+        self.assertEqual(causes(namespaceSelector=by_name), [])
+        self.assertEqual(causes(namespaceSelector={"matchLabels": {name: "shop"}}, objectSelector=by_name), [])
+        for selectors in (
+            {"namespaceSelector": by_name | {"matchLabels": {"team": "a"}}},
+            {"objectSelector": {"matchExpressions": [{"key": "team", "operator": "Exists"}]}},
+        ):
+            self.assertEqual(causes(**selectors), [["when a trigger leaves the selector"]])
+
+    def test_a_policy_report_names_the_rule_as_kyverno_does(self):
+        self.write("p.yaml", HOST_PID, validating("fails", "false"))
+        self.write("pod.yaml", pod("web"))
+        report = yaml.safe_load(self.cli("apply p.yaml -r pod.yaml --policy-report", 1))
+        self.assertEqual([one.get("rule") for one in report["results"]], ["validation"] * 2)
+        self.assertNotIn('"validation"', self.cli("apply p.yaml -r pod.yaml -o json", 1))
 
     def test_a_template_in_a_given_config_map(self):
         reader = classic(

@@ -226,7 +226,6 @@ GIVE_AWAY = {
     "autogen-accesses": [validating("p", "!object['spec'].?hostPID.orValue(false)")],
     "autogen-workload-metadata": [validating("p", "object.metadata.name != 'a'")],
     "autogen-patches": [mutating("p", "[JSONPatch{op: 'add', path: '/spec/hostPID', value: false}]")],
-    "autogen-namespaced": [NAMESPACED],
     "autogen-exceptions": [HOST_PID, cel_exception("has(object.spec.hostNetwork)")],
     "workload-skips": [PINNED],
     "absent-object-is-null": [validating("p", "oldObject == null || object.spec.nodeName == oldObject.spec.nodeName")],
@@ -447,9 +446,7 @@ QUIET = {
     "a pattern": [PINNED],
     "an access that Kyverno rewrites": [HOST_PID],
     "another access, for Pods only": [with_spec(GIVE_AWAY["autogen-accesses"][0], autogen=PODS_ONLY)],
-    "a namespaced policy with a match condition": [
-        with_spec(NAMESPACED, matchConditions=[{"name": "c", "expression": "true"}])
-    ],
+    "a namespaced policy": [NAMESPACED],
     "an exception for a policy without autogen": [
         with_spec(HOST_PID, autogen=PODS_ONLY),
         cel_exception("has(object.spec.hostNetwork)"),

@@ -17,6 +17,10 @@ rules:
       - namespacedimagevalidatingpolicies
     verbs: {{ $verbs }}
   {{- if eq $role "view" }}
+  - {apiGroups: [kyverno.io], resources: [clusterpolicies, clustercleanuppolicies], verbs: {{ $verbs }}}
+  - apiGroups: [policies.kyverno.io]
+    resources: [validatingpolicies, mutatingpolicies, generatingpolicies, deletingpolicies, imagevalidatingpolicies, policyexceptions]
+    verbs: {{ $verbs }}
   - {apiGroups: [wgpolicyk8s.io], resources: [policyreports, clusterpolicyreports], verbs: {{ $verbs }}}
   - {apiGroups: [openreports.io], resources: [reports, clusterreports], verbs: {{ $verbs }}}
   {{- end }}

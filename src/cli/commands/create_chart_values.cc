@@ -11,6 +11,7 @@
 #include "base/output_file.h"
 #include "cli/commands/commands.h"
 #include "controllers/requirements/values_file.h"
+#include "migrate/own_values.h"
 #include "pipeline/inputs/inputs.h"
 
 namespace portcullis::cli {
@@ -35,9 +36,10 @@ base::Result<void> WriteChartValues(const Args& args, DiagnosticSink& sink) {
     return error;
   };
   controllers::ValuesFile file;
+  std::string text;
   if (!start.empty()) {
-    PC_ASSIGN(std::string text, pipeline::ReadText(start));
-    if (auto read = file.Read(std::move(text)); !read.ok()) return in_start(read.TakeError());
+    PC_ASSIGN(text, pipeline::ReadText(start));
+    if (auto read = file.Read(text); !read.ok()) return in_start(read.TakeError());
   }
   world::Options options;
   options.unread_hint = "leave it out with --exclude";
@@ -57,6 +59,8 @@ base::Result<void> WriteChartValues(const Args& args, DiagnosticSink& sink) {
   for (const doc::Value& document : documents) file.Add(document, inputs.builder().types());
   auto written = file.Write();
   if (!written.ok()) return in_start(written.TakeError());
+  for (const std::string& path : {start, args.create.output})
+    PC_TRY(migrate::RequirePlannedListsVisible(path, text, written->text));
   for (const std::string& warning : written->warnings)
     sink.Warning({base::ErrorCode::kUnsupported, warning});
   if (!args.create.output.empty()) return base::WriteWhole(args.create.output, written->text);

@@ -192,7 +192,7 @@ base::Result<int> CheckPolicyFiles(const Args& args, const differences::Table& t
     std::printf("Policies and exceptions: %zu\n", sources.size());
     PrintFindings(findings, args);
     std::printf("\nattention: %zu, notes: %zu, errors: %zu\n", attention, notes, sink.errors());
-    PrintUndetected(undetected);
+    if (args.verbose) PrintUndetected(undetected);
   } else {
     const auto number = [](std::size_t n) { return doc::Value::Int(static_cast<std::int64_t>(n)); };
     const doc::Value summary = doc::MapWithoutUnset(arena, {{"documents", number(sources.size())},

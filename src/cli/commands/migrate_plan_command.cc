@@ -146,7 +146,7 @@ class MigrationPlanner {
                             .agrees = std::bind_front(&migrate::ObjectChecks::Agree, &checks)});
     const auto needs_objects = [this](const background::PolicyEntry& policy) {
       return migrate::ObjectChecks::Needs(policy) ||
-             (policy.info->type->has_rules && survey_.sleeping.Has(policy.Describe()));
+             (policy.type != policy::RuleType::kDelete && survey_.sleeping.Has(policy.Describe()));
     };
     if (ReadReports(cluster_, comparison) != pipeline::StoredReports::kIncomplete) {
       pipeline::CompareObjects(
@@ -254,7 +254,7 @@ class MigrationPlanner {
     PrintFindings(findings_, args_);
     std::puts("");
     line("Compared " + coverage_.Describe() + " with Kyverno's reports.");
-    if (ignored_ != 0)
+    if (ignored_ != 0 && args_.verbose)
       line(
           "The ignored results show no difference in a verdict. They come from admission requests, "
           "from other tools or from outdated reports, or one engine has skipped the rule.");

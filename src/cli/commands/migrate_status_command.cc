@@ -45,6 +45,10 @@ struct MigrationVerdict {
   std::vector<std::string> obstacles;
   // True if policies that the user has yet to accept are among the obstacles.
   bool has_unaccepted_policies = false;
+  // The first is true if the server predicts what Kyverno would do. The second is found only for
+  // `--before uninstall` in JSON or YAML, and is true if it is proven that no rule needs that.
+  bool predicts = false;
+  bool is_prediction_unused = false;
   bool lists_effects = false;
   std::vector<migrate::Effect> effects;
   // `held_objects` and `outdated_crds` are filled only without --before.
@@ -106,10 +110,13 @@ base::Result<MigrationVerdict> JudgeMigration(const Args& args, MigrationSite& s
                  ? out.status.Next()
                  : static_cast<migrate::Step>(named - migrate::kStepNames.begin());
   out.obstacles = out.status.Obstacles(out.step);
+  if (const auto& webhook = out.found.portcullis.webhook) {
+    const migrate::Program server = webhook->program();
+    out.predicts = server.Switch("predict-kyverno", server.Switch("kyverno-compat", false));
+  }
   if (out.step == migrate::Step::kStopPredicting && !args.migrate.step.empty() &&
       out.obstacles.empty()) {
-    const migrate::Program server = out.found.portcullis.webhook->program();
-    out.lists_effects = server.Switch("predict-kyverno", server.Switch("kyverno-compat", false));
+    out.lists_effects = out.predicts;
     // Check that the controllers are running, because only then have they found and stored all the
     // generated objects that are on hold.
     if (out.status.has_controllers) out.obstacles = out.status.Obstacles(migrate::Step::kUninstall);
@@ -238,6 +245,8 @@ void PrintMigrationStatus(const Args& args, const MigrationVerdict& verdict) {
                      status.kyverno_protects_labels ? doc::Value::Bool(true) : doc::Value()},
                     {"hasUnacceptedPolicies",
                      verdict.has_unaccepted_policies ? doc::Value::Bool(true) : doc::Value()},
+                    {"predictionIsUnused",
+                     verdict.is_prediction_unused ? doc::Value::Bool(true) : doc::Value()},
                     {"synchronizer", synchronizer},
                     {"next", next},
                     {"effects", verdict.lists_effects ? EffectsDocument(verdict.effects, arena)
@@ -360,6 +369,15 @@ int RunMigrateStatus(const Args& args) {
       return kExitInput;
     }
     verdict->effects = std::move(*effects);
+  }
+  if (args.migrate.step == "uninstall" && args.format != "text" && verdict->predicts &&
+      verdict->obstacles.empty()) {
+    const background::PolicyView* view = site.LoadInstalled(found.portcullis);
+    if (view == nullptr) return kExitInput;
+    // A user who may not read the journal cannot prove that, and keeps the last step.
+    verdict->is_prediction_unused =
+        !migrate::InstallationNeedsPrediction(site.cluster().client(), found.portcullis, *view)
+             .value_or(true);
   }
   PrintMigrationStatus(args, *verdict);
   const bool has_problems = args.migrate.step.empty() && !verdict->status.Problems().empty();

@@ -53,8 +53,7 @@ const migrate::Survey* MigrationSite::Survey(const migrate::Installation& found)
   }
   args_.kyverno_config = found.kyverno.ns + "/" + found.kyverno.ConfigMapName();
   args_.excluded_namespaces = {found.portcullis.ns};
-  inputs_.builder().exceptions() =
-      world::ExceptionSettings::OfServer(survey.exception_namespaces, /*self_service=*/false);
+  inputs_.builder().exceptions() = survey.ChosenExceptionSettings();
   cluster_->Load(inputs_);
   survey.SetPolicies(inputs_.builder(), cluster_->view());
   return sink_.errors() == 0 ? &survey : nullptr;

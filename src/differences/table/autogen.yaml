@@ -90,16 +90,6 @@
       data: kyverno-admission
       when: {policies.*.kind: MutatingPolicy, request.kind.kind: [Deployment, StatefulSet, DaemonSet, ReplicaSet, Job, CronJob]}
       answer: "patched: {"
-- id: autogen-namespaced
-  about: A NamespacedValidatingPolicy for Pods without match conditions
-  peer: If the policy has no match conditions, Kyverno registers no webhook for Pod controllers, so it checks only Pods
-  what: Portcullis applies a NamespacedValidatingPolicy for Pods to Deployments and other Pod controllers too
-  reason: Kyverno generates the same rules, and runs them once the policy has a match condition
-  advice: Set `spec.autogen.podControllers.controllers` to `[]` to check only Pods
-  directions: [denies-more, other-message]
-  level: attention
-  policy: rule.kind == 'NamespacedValidatingPolicy' && rule.controllers && size(rule.spec.?matchConditions.orValue([])) == 0
-  request: blamed && m.request.object.kind != 'Pod' && m.kyverno.outcome == 'admitted'
 - id: pod-metadata-in-exceptions
   about: An exception with the annotation `portcullis/pod-metadata`
   peer: Kyverno ignores the annotation, and reads the controller's own labels and annotations

@@ -134,8 +134,8 @@
   directions: [other-message]
 - id: unnamed-validation-results
   about: The rule name in the result of a ValidatingPolicy
-  peer: Kyverno 1.20 calls that rule `validation`
-  what: In the output of `apply` and in PolicyReports, the result of a ValidatingPolicy has no rule name. A test may call it `validation`
+  peer: Kyverno 1.20 calls that rule `validation` everywhere, and 1.19 nowhere
+  what: The result of a ValidatingPolicy has the rule name `validation` in PolicyReports, and none in the other outputs of `apply`, in Events and in metrics. A test may call it `validation`
   reason: Stored baselines identify a finding by its policy and rule
   advice: Select such results by the name of their policy
   directions: [other-message]

@@ -172,6 +172,15 @@
   directions: [other-object]
   policy: >-
     rule.type == 'delete' && rule.family == 'cel' && related.exists(e, e.type == 'exception' && rule.subject in e.exempts)
+- id: exceptions-across-namespaces
+  about: An exception for the namespaced policy of another namespace, if all namespaces are trusted
+  peer: From 1.19.3 and 1.20.1 on, with `--exceptionNamespace=*`, Kyverno applies an exception only to the namespaced policies of its own namespace
+  what: In Portcullis, an exception in a trusted namespace applies to the namespaced policies of that name in every namespace
+  reason: Otherwise a central exception would stop protecting its objects from a NamespacedDeletingPolicy. Tenants could still switch off every cluster-wide policy
+  advice: Trust only your central namespaces, and give the others [self-service exceptions](exceptions.md#self-service)
+  directions: [admits-more, other-object]
+  level: attention
+  undetected: Policy files do not show Kyverno's version and flags. `migrate plan` names each such exception
 - id: forbidden-updates
   about: An update that fails the validation of an exception
   peer: Kyverno's API specifies the reason `Invalid` for every request

@@ -108,16 +108,24 @@
   request: m.?change.orValue('') == 'deleted' && m.request.role == 'trigger'
 - id: no-longer-generated
   about: A synchronized rule with a `foreach` or a changing name, or a GeneratingPolicy with a selector or a namespace
-  peer: Kyverno keeps the object in these cases
-  what: Portcullis [deletes a synchronized object](synchronize.md#when-an-object-is-deleted) when its item leaves a `foreach`, when the rule gives it a new name, and when its trigger leaves the selector of a GeneratingPolicy. It also deletes the objects of a NamespacedGeneratingPolicy
-  reason: A member who leaves a list should lose the binding
+  peer: Kyverno keeps it
+  what: Portcullis [deletes a synchronized object](synchronize.md#when-an-object-is-deleted) that its rule no longer generates
+  reason: A member who leaves a list should lose the binding. An object is also no longer generated when the rule gives it a new name, when its trigger leaves the selector of a GeneratingPolicy, and when the trigger of a NamespacedGeneratingPolicy is deleted
   advice: Turn `synchronize` off if the objects should stay
   directions: [other-object]
   level: attention
+  # A Namespace cannot leave a selector that tests only its name.
   policy: >-
-    rule.generation.synchronize && (rule.family == 'cel' ? rule.generation.deletesSometimes || rule.kind == 'NamespacedGeneratingPolicy'
-    : rule.fields.exists(f, f.path == 'generate/foreach' && f.item) || rule.reads.exists(r, r.at in ['generate/name', 'generate/namespace'] && r.whole &&
-    !(r.path in ['object/metadata/name', 'object/metadata/namespace', 'object/metadata/uid', 'request', 'request/name', 'request/namespace'])))
+    !rule.generation.synchronize ? [] : rule.family == 'cel'
+    ? (rule.generation.deletesSometimes && ['objectSelector', 'namespaceSelector'].exists(s,
+    rule.spec.matchConstraints[?s].?matchLabels.orValue({}).exists(k, k != 'kubernetes.io/metadata.name') ||
+    rule.spec.matchConstraints[?s].?matchExpressions.orValue([]).exists(e, e.key != 'kubernetes.io/metadata.name'))
+    ? ['when a trigger leaves the selector'] : []) +
+    (rule.kind == 'NamespacedGeneratingPolicy' ? ['when a trigger of this namespaced policy is deleted or stops matching'] : [])
+    : (rule.fields.exists(f, f.path == 'generate/foreach' && f.item) ? ['when an item leaves the foreach'] : []) +
+    (rule.reads.exists(r, r.at in ['generate/name', 'generate/namespace'] && r.whole &&
+    !(r.path in ['object/metadata/name', 'object/metadata/namespace', 'object/metadata/uid', 'request', 'request/name', 'request/namespace']))
+    ? ['when the rule gives it a new name or namespace'] : [])
   request: m.?change.orValue('') == 'deleted' && m.request.role in ['trigger', 'namespace'] && m.request.operation == 'WRITE'
 - id: lookups-end-access
   about: A synchronized rule has a lookup, and generates RBAC objects

@@ -152,6 +152,32 @@ read_comparison() {
   done <<< "$arguments"
 }
 
+# show_comparison: compares the generated objects with their rules, and saves the result. The scan reads the objects itself, so it also
+# shows what the controllers have missed. The step before it is done, whatever it finds.
+show_comparison() {
+  local code=2
+  if read_comparison; then portcullis "${comparison[@]}" | tee "$dir/comparison.txt" && code=0 || code=$?; fi
+  ((code < 2)) || echo "warning: the comparison is incomplete; the migration guide says how to repeat it" >&2
+}
+
+is_predicting() {
+  local flags
+  flags=$(kubectl --namespace "$namespace" get deployment portcullis --output 'jsonpath={.spec.template.spec.containers[0].args}') ||
+    fail "cannot read the Deployment of Portcullis"
+  [[ $flags != *--predict-kyverno=false* ]]
+}
+
+# Later upgrades use these files, and must not start the prediction again.
+save_end_of_prediction() {
+  local file
+  for file in "$dir/values.yaml" "$dir/chart-values.yaml"; do
+    [[ -f $file ]] || continue
+    sed 's/^predictKyverno:.*/predictKyverno: false/' "$file" > "$dir/values.new"
+    grep --quiet '^predictKyverno:' "$dir/values.new" || printf '\npredictKyverno: false\n' >> "$dir/values.new"
+    mv "$dir/values.new" "$file"
+  done
+}
+
 back_up() {
   kubectl get "$policy_kinds" --all-namespaces --output yaml > "$dir/policies-$(date -u +%Y%m%dT%H%M%SZ).yaml"
 }

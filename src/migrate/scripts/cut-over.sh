@@ -31,9 +31,6 @@ end=$((SECONDS + 60))
 while ((SECONDS < end)) && leader_is_paused 2> /dev/null; do sleep 1; done
 await_backlog $((end - SECONDS)) || echo "warning: cannot read the backlog, so the comparison may show work that is under way" >&2
 
-# This scan reads the objects itself, so it also shows what the leader has missed. The cut-over is done, whatever it finds.
 echo "Portcullis has taken over. Comparing the generated objects with their rules:" >&2
-code=2
-if read_comparison; then portcullis "${comparison[@]}" && code=0 || code=$?; fi
-((code < 2)) || echo "warning: the comparison is incomplete; the migration guide says how to repeat it" >&2
+show_comparison
 status || true

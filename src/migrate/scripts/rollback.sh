@@ -48,8 +48,8 @@ forget_field_manager() {
   echo "warning: the next server-side apply of Kyverno may need --force-conflicts" >&2
 }
 
-# Kyverno 1.20 would not run the classic policies that were added since the cut-over.
-state=$(status --before roll-back --output json) || (($? == 1)) || echo "warning: cannot tell whether the rollback stops classic policies" >&2
+# Kyverno 1.20 would not run the classic policies that were added since the cut-over. With namespaced policies off, it skips those too.
+state=$(status --before roll-back --output json) || (($? == 1)) || echo "warning: cannot tell whether the rollback stops policies" >&2
 if [[ $state == *'"hasUnacceptedPolicies":'* ]]; then
   status --before roll-back || fail "nothing was changed"
 fi
@@ -123,4 +123,31 @@ if protects_labels; then
   forget_field_manager
 fi
 start_kyverno ${kyverno_controllers[@]+"${kyverno_controllers[@]}"}
+
+# No controllers have run for a while, and Kyverno forgets the objects of a GeneratingPolicy whose trigger was deleted meanwhile.
+# It gets a minute to start and to run its UpdateRequests, so that the comparison lists only what it leaves.
+end=$((SECONDS + 60))
+has_caught_up() {
+  local now
+  now=$(status --output json) || true
+  grep --quiet -E '"pendingUpdateRequests": ?0\b' <<< "$now"
+}
+for entry in ${kyverno_controllers[@]+"${kyverno_controllers[@]}"}; do
+  kubectl --namespace "$kyverno_namespace" rollout status "deployment/${entry%=*}" --timeout "$((end > SECONDS ? end - SECONDS : 1))s" || true
+done
+until has_caught_up 2> /dev/null; do
+  if ((SECONDS >= end)); then
+    echo "warning: Kyverno still has UpdateRequests, so the comparison may show work that is under way" >&2
+    break
+  fi
+  sleep 1
+done
+# The comparison takes a terminating Namespace for a trigger that still wants its objects.
+terminating=$(kubectl get namespaces --field-selector status.phase=Terminating --output name) || terminating=
+for entry in $terminating; do
+  kubectl wait "$entry" --for delete --timeout "$((end > SECONDS ? end - SECONDS : 0))s" > /dev/null ||
+    echo "warning: $entry is still terminating; repeat the comparison once it has gone" >&2
+done
+echo "Kyverno has taken over. Comparing the generated objects with their rules:" >&2
+show_comparison
 status --wait "${MIGRATE_TIMEOUT:-30s}" || true

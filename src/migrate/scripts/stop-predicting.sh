@@ -6,6 +6,11 @@ dir=$(dirname "$0")
 source "$dir/common.sh"
 
 require stop-predicting
+if ! is_predicting; then
+  save_end_of_prediction
+  echo "Nothing is left to do: the prediction has already ended. uninstall.sh ends it if no rule needs it." >&2
+  exit
+fi
 if is_in_git; then
   echo "If you agree with this list, commit the values of $dir/stage-5-without-prediction.yaml." >&2
   exit
@@ -15,8 +20,6 @@ if [[ -z $answer && -t 0 ]]; then read -r -p "Type yes if you agree with this li
 [[ $answer == yes ]] || fail "nothing was changed. If you agree with this list, set MIGRATE_ACCEPT_CHANGES=yes"
 
 helm upgrade portcullis "$chart" --namespace "$namespace" --reuse-values --set predictKyverno=false
-# Later upgrades use this file.
-{ grep --invert-match '^predictKyverno:' "$dir/values.yaml"; echo 'predictKyverno: false'; } > "$dir/values.new"
-mv "$dir/values.new" "$dir/values.yaml"
+save_end_of_prediction
 await stop-predicting > /dev/null
 status

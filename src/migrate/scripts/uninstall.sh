@@ -36,11 +36,15 @@ require_no_sync
 require uninstall
 flags=$(kubectl --namespace "$namespace" get deployment portcullis --output 'jsonpath={.spec.template.spec.containers[0].args}')
 needs_kyverno=no
+helm_flags=()
 if [[ $flags == *--update-requests-from=* || $flags != *"--kyverno-config=$namespace/portcullis-settings"* ]]; then
   needs_kyverno=yes
   require_helm "first commit the values of $dir/stage-4-without-kyverno.yaml"
   values=$(helm get values portcullis --namespace "$namespace" --output yaml)
   require_chart --values - <<< "$values"
+  # If no rule needs the prediction of Kyverno, the same upgrade ends it.
+  state=$(status --before uninstall --output json) || state=
+  if [[ $state == *'"predictionIsUnused":'* ]]; then helm_flags=(--set predictKyverno=false); fi
 fi
 back_up
 if [[ -n $synchronizer ]]; then kubectl apply --filename "$dir/keep-policies.yaml"; fi
@@ -73,12 +77,27 @@ for resource in ${work_items[@]+"${work_items[@]}"}; do kubectl delete "$resourc
 
 # Portcullis gets its own copy of Kyverno's settings. And whoever can create an UpdateRequest could run rules in any user's name.
 if [[ $needs_kyverno == yes ]]; then
-  helm upgrade portcullis "$chart" --namespace "$namespace" --reuse-values --values "$dir/settings.yaml" --set-string controllers.updateRequestsFrom=
+  helm upgrade portcullis "$chart" --namespace "$namespace" --reuse-values --values "$dir/settings.yaml" --set-string controllers.updateRequestsFrom= \
+    ${helm_flags[@]+"${helm_flags[@]}"}
 fi
 await uninstall
 if ! grep --quiet '^kyvernoSettings:' "$dir/controllers.yaml"; then
   { grep --invert-match '^ *updateRequestsFrom:' "$dir/controllers.yaml"; cat "$dir/settings.yaml"; } > "$dir/controllers.new"
   mv "$dir/controllers.new" "$dir/controllers.yaml"
+fi
+if ! is_predicting; then save_end_of_prediction; fi
+
+# From here on, the installation is an ordinary one, with one file of values.
+if ! is_in_git; then
+  values=$(helm get values portcullis --namespace "$namespace" --output yaml)
+  if [[ -f $dir/chart-values.yaml && $(< "$dir/chart-values.yaml") != "$values" ]]; then
+    earlier=$dir/chart-values-$(date -u +%Y%m%dT%H%M%SZ).yaml
+    mv "$dir/chart-values.yaml" "$earlier"
+    echo "warning: chart-values.yaml differed from the release, and is now $earlier" >&2
+  fi
+  printf '%s\n' "$values" > "$dir/values.new"
+  mv "$dir/values.new" "$dir/chart-values.yaml"
+  echo "$dir/chart-values.yaml has all values of Portcullis. Use only that file for later upgrades." >&2
 fi
 
 # The Deployments go last, so that `migrate status` shows an unfinished uninstall.

@@ -30,6 +30,7 @@ from stage import check
 
 import yaml
 from migration.handover import audit, churn, day_two, flux, material
+from migration.handover.material import STAND_IN
 from migration.handover.samples import Samples
 from migration.handover.scripts import OWN_VALUES, Scripts
 from migration.handover.stream import ACCOUNTS, BAD, LEASES, MAPS, Stream
@@ -37,7 +38,6 @@ from migration.handover.stream import ACCOUNTS, BAD, LEASES, MAPS, Stream
 sys.path.insert(0, str(stage.ROOT / "tests/cli"))
 from registries import Key, cel_images, classic_images, running_registry
 
-STAND_IN = stage.ROOT / "tests/e2e/migration/handover/stand_in"
 LIBRARY = pathlib.Path(os.environ.get("PORTCULLIS_CORPUS") or stage.CACHE / "corpus") / "kyverno-policies"
 PHASES = {
     "observe.sh": "observing",
@@ -59,7 +59,7 @@ def parse_arguments() -> argparse.Namespace:
         "--from-1.20",
         dest="from_1_20",
         action="store_true",
-        help="the stand-in plays Kyverno 1.20, with classic policies that are asleep",
+        help="the stand-in plays Kyverno 1.20, with classic policies that are asleep; the chart of --kyverno tells its own version",
     )
     tool.add_argument(
         "--slow-admission",
@@ -68,6 +68,9 @@ def parse_arguments() -> argparse.Namespace:
     )
     parser.add_argument(
         "--policies", type=int, default=90, help="how many the real Kyverno gets; the library fills the number up"
+    )
+    parser.add_argument(
+        "--ignore-failures", action="store_true", help="give the real Kyverno 1.20 forceFailurePolicyIgnore"
     )
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument(
@@ -90,6 +93,11 @@ def parse_arguments() -> argparse.Namespace:
     arguments = parser.parse_args()
     if arguments.slow_admission and arguments.kyverno == STAND_IN:
         parser.error("--slow-admission needs --kyverno, because the stand-in knows no label selectors")
+    if arguments.kyverno != STAND_IN and (chart := arguments.kyverno / "chart/Chart.yaml").exists():
+        is_1_20 = yaml.safe_load(chart.read_text())["appVersion"].lstrip("v").startswith("1.20.")
+        if is_1_20 and (arguments.flux or arguments.argocd or arguments.slow_admission):
+            parser.error("--flux, --argocd and --slow-admission use classic policies, which Kyverno 1.20 refuses")
+        arguments.from_1_20 = arguments.from_1_20 or is_1_20
     return arguments
 
 
@@ -101,6 +109,9 @@ class Migration:
         self.objects, generated = material.in_cel() if arguments.from_1_20 else material.basic()
         if has_every_kind:
             more, also = material.of_every_kind(kyverno.namespace, "kyverno-background-controller")
+            if arguments.from_1_20:
+                more = [o for o in more if not material.is_classic(o)]
+                also = [one for one in also if one.policy in {o["metadata"]["name"] for o in more}]
             self.objects, generated = self.objects + more, generated + also
         self.stream = Stream(cluster, generated, 0.6 if self.is_real else 0.2, has_exceptions=has_every_kind)
         self.scripts, self.samples = Scripts(cluster, PATIENCE), Samples(cluster, [])
@@ -122,18 +133,15 @@ class Migration:
 
     def install_kyverno(self, images: list[policies.Policy]) -> None:
         if self.is_real:
+            has_classic = not self.arguments.from_1_20
+            images = [one for one in images if has_classic or not material.is_classic(one.document)]
             count = self.arguments.policies - len(images) - sum("kyverno.io" in o["apiVersion"] for o in self.objects)
             self.samples = Samples(
-                self.cluster, images + material.from_library(LIBRARY, max(count, 0), self.arguments.seed)
+                self.cluster, images + material.from_library(LIBRARY, max(count, 0), self.arguments.seed, has_classic)
             )
             self.samples.create_workloads()
         else:
-            self.cluster.run(
-                "kubectl",
-                "create",
-                "--validate=false",
-                *(f"--filename={path}" for path in installation.CHART.glob("*-crds/crds.yaml")),
-            )
+            material.create_own_crds(self.cluster)
         for o in (*(thing("Namespace", name) for name in material.NAMESPACES), material.SOURCE, material.SEEN):
             self.create(o)
         self.deploy_kyverno()
@@ -201,6 +209,9 @@ class Migration:
         if all(self.interrupted(name, number) for number in stops):
             self.interrupted(name, 0)
         self.stream.step = f"after {name}"
+        if name in ("cut-over.sh", "rollback.sh"):
+            comparison = (self.scripts.folder / "comparison.txt").read_text()
+            self.stream.listed |= set(re.findall(r"\binventory/(team-\w+)", comparison))
         self.stream.wait(8)
         self.check_status(PHASES[name])
         self.stream.check_generated(PATIENCE if self.is_real else stage.PATIENCE)
@@ -254,7 +265,7 @@ class Migration:
             [
                 thing("ConfigMap", name, "inventory", labels={"expired": name})
                 for name in ("classic", "cel")
-                if self.is_real
+                if self.is_real and (name == "cel" or not self.arguments.from_1_20)
             ],
         )
         for o in expired:
@@ -297,6 +308,9 @@ class Migration:
         self.say(f"the plan has {plan['summary']}")
         self.hand_over()
         self.samples.compare(answers, plan)
+        if not (self.arguments.flux or self.arguments.argocd):
+            day_two.check_viewers(self.cluster)
+            day_two.add_policy(self.cluster, self.stream, self.scripts.folder)
         self.check_the_end()
         if stage.SAMPLE == 1 and not self.arguments.from_1_20:
             day_two.play(self.cluster, self.stream)
@@ -313,17 +327,19 @@ class Migration:
         self.run("cut-over.sh")
         self.run("uninstall.sh")
         self.stream.release_slow_team()
-        # The command compares two plans, so it would also list the objects of a Namespace that is created between them.
-        with self.stream.at_rest(PATIENCE):
-            effects = json.loads(self.scripts.migrate("status", "--before=stop-predicting", "-o", "json").stdout)[
-                "effects"
-            ]
-        check(
-            "the last step names the held object",
-            "held" in {one["type"] for one in effects if "notes" in one["subject"]},
-            effects,
-        )
-        self.run("stop-predicting.sh")
+        # Only the real Kyverno gets a mutate-existing rule, which needs the prediction.
+        next_step = self.scripts.status()["next"]["step"]
+        check("the uninstall ends an unused prediction", next_step == ("stop-predicting" if self.is_real else "none"))
+        if self.is_real:
+            # The command compares two plans, so it would also list the objects of a Namespace that is created between them.
+            with self.stream.at_rest(PATIENCE):
+                status = json.loads(self.scripts.migrate("status", "--before=stop-predicting", "-o", "json").stdout)
+            check(
+                "the last step names the held object",
+                "held" in {one["type"] for one in status["effects"] if "notes" in one["subject"]},
+                status,
+            )
+        self.stop_predicting()
         check(
             "the object stays held", eventually(lambda: day_two.EDITED in day_two.listed(self.cluster), stage.PATIENCE)
         )
@@ -331,11 +347,13 @@ class Migration:
             "and `migrate status` counts it",
             eventually(lambda: self.scripts.status()["heldObjects"] > 0, stage.PATIENCE),
         )
+
+    def stop_predicting(self) -> None:
+        self.run("stop-predicting.sh")
         check("no step is left", self.scripts.status()["next"]["step"] == "none")
-        check(
-            "later upgrades keep the setting",
-            yaml.safe_load((self.scripts.folder / "values.yaml").read_text())["predictKyverno"] is False,
-        )
+        for name in ("values.yaml", "chart-values.yaml"):
+            values = yaml.safe_load((self.scripts.folder / name).read_text())
+            check(f"later upgrades with {name} keep the setting", values["predictKyverno"] is False)
 
     def conclude(self) -> None:
         self.stream.halt()
@@ -359,6 +377,12 @@ class MigrationFrom120(Migration):
     """Awake, one stored classic policy would delete the inventory, and one would deny every valid request. The team accepts a third."""
 
     def deploy_kyverno(self) -> None:
+        options = ["--set=version=v1.20.0"]
+        if self.is_real:
+            options = [f"--values={material.VALUES}", "--take-ownership"]
+            if self.arguments.ignore_failures:
+                options.append("--set=features.forceFailurePolicyIgnore.enabled=true")
+            self.create_kyvernos_crds()
         sweep = {
             "schedule": "* * * * *",
             "match": {"any": [{"resources": {"kinds": ["ConfigMap"], "namespaces": ["inventory"]}}]},
@@ -370,7 +394,45 @@ class MigrationFrom120(Migration):
         ):
             self.create(o)
         self.sleeping, self.paths = self.paths, []
-        self.cluster.install_kyverno(self.kyverno, "--set=version=v1.20.0")
+        acknowledgement = "upgrade.acknowledgeLegacyPoliciesNotEnforced"
+        try:
+            self.cluster.install_kyverno(self.kyverno, *options)
+            told = "it has succeeded"
+        except SystemExit as refusal:
+            told = str(refusal)
+        check("Kyverno's chart refuses the stored classic policies", acknowledgement in told, told)
+        self.cluster.install_kyverno(self.kyverno, *options, f"--set={acknowledgement}=true")
+
+    def create_kyvernos_crds(self) -> None:
+        """The classic policies must be stored before Kyverno runs, as after an upgrade from 1.19."""
+        rendered = self.cluster.helm("template", "kyverno", self.kyverno.directory / "chart", "--kube-version=1.34.0")
+        crds = [o for o in yaml.safe_load_all(rendered) if o and o["kind"] == "CustomResourceDefinition"]
+        for o in crds:
+            if o["spec"]["group"] == "kyverno.io":
+                o["metadata"] = {"name": o["metadata"]["name"]}
+                self.cluster.call("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", o)
+
+    def run(self, name: str, once_within: int = 0) -> None:
+        super().run(name, once_within)
+        path = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies/vpol-owned"
+        native = self.cluster.call("GET", path).get("spec", {})
+        answer = self.cluster.request(
+            "POST", "/api/v1/namespaces/stream/limitranges?dryRun=All", thing("LimitRange", "a")
+        )
+        check(
+            f"after {name} the generated native policy fails closed",
+            native.get("failurePolicy") == "Fail" and "vpol-owned" in answer.message,
+            (native, answer),
+        )
+
+    def lose_an_object(self) -> str:
+        """Kyverno deletes the object of a synchronized policy for CREATE when its trigger is updated. Returns its path."""
+        path = f"/api/v1/namespaces/labelled/configmaps/{material.REVOCABLE}pull"
+        self.cluster.call("POST", "/api/v1/namespaces", thing("Namespace", "labelled"))
+        self.cluster.require("the object", lambda: self.cluster.call("GET", path))
+        self.cluster.call("PATCH", "/api/v1/namespaces/labelled", {"metadata": {"labels": {"new": "yes"}}})
+        check("a label makes Kyverno delete it", eventually(lambda: not self.cluster.call("GET", path), stage.PATIENCE))
+        return path
 
     def is_refused(self, name: str, reason: str) -> None:
         try:
@@ -396,6 +458,9 @@ class MigrationFrom120(Migration):
             )
 
         forged = thing("ServiceAccount", "forged", labels={"generate.kyverno.io/policy-name": "any"})
+        self.cluster.call("POST", "/api/v1/namespaces", thing("Namespace", "team-gap"))
+        left = "/api/v1/namespaces/inventory/configmaps/team-gap"
+        self.cluster.require("its inventory", lambda: self.cluster.call("GET", left))
         pause("off")
         self.stream.wait(17)
         with concurrent.futures.ThreadPoolExecutor() as pool:
@@ -407,7 +472,23 @@ class MigrationFrom120(Migration):
                 ),
             )
             pause(None)
+            self.cluster.require(
+                "the time without controllers",
+                lambda: (
+                    not self.cluster.items(
+                        "/api/v1/namespaces/portcullis/pods?labelSelector=app.kubernetes.io/name=portcullis-controllers"
+                    )
+                ),
+            )
+            self.stream.deleted.append("team-gap")
+            self.cluster.call("DELETE", "/api/v1/namespaces/team-gap")
             rollback.result()
+        comparison = (self.scripts.folder / "comparison.txt").read_text()
+        check(
+            "Kyverno leaves the object of a trigger that was deleted meanwhile, and the rollback lists it",
+            self.cluster.call("GET", left) and "inventory/team-gap" in comparison,
+            comparison,
+        )
 
     def hand_over(self) -> None:
         check(
@@ -417,6 +498,7 @@ class MigrationFrom120(Migration):
                 (self.cluster.work / "plan.txt").read_text(),
             ),
         )
+        lost = self.lose_an_object()
         self.observe()
         self.is_refused("cut-over.sh", "ClusterCleanupPolicy sweep, ClusterPolicy retired, ClusterPolicy wanted")
         for path in self.sleeping[:2]:
@@ -425,10 +507,20 @@ class MigrationFrom120(Migration):
         (self.scripts.folder / "accepted-policies.txt").write_text("ClusterPolicy wanted\n")
         self.run("cut-over.sh")
         check("the accepted policy runs", self.is_awake())
+        self.cluster.call("PATCH", "/api/v1/namespaces/labelled", {"metadata": {"labels": {"new": "again"}}})
+        check(
+            "the next label brings the lost object back",
+            eventually(lambda: self.cluster.call("GET", lost), stage.PATIENCE),
+        )
         self.roll_back_with_a_backlog()
         check("until the rollback", not self.is_awake())
         self.run("cut-over.sh")
         self.run("uninstall.sh")
+        check(
+            "GeneratingPolicies without synchronize need the prediction",
+            self.scripts.status()["next"]["step"] == "stop-predicting",
+        )
+        self.stop_predicting()
         self.paths.append(self.sleeping[2])
 
 

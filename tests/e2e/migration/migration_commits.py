@@ -22,6 +22,7 @@ from operators import find_helm, run
 from stage import check
 
 import yaml
+from migration.surroundings import MUTATES_EXISTING
 
 KYVERNO, CHART = Kyverno(), stage.ROOT / "deploy/chart"
 RECORDINGS = stage.ROOT / "tests/data/compatibility"
@@ -107,6 +108,7 @@ def annotate(o, annotations):
 
 
 def test_commits():
+    site.put(MUTATES_EXISTING)  # so that the migration has its last stage
     site.put(PULL_SECRET, OWN_SECRET)
     cluster.patch(KYVERNO.deployment("admission"), {"metadata": {"labels": FROM_FLUX}})
     annotate(DEFINITION, PULL_SECRET["metadata"]["annotations"] | dict.fromkeys(SHIELDS))  # as Kyverno's chart makes it

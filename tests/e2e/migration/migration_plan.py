@@ -912,7 +912,8 @@ def test_reports():
         {"policy": "good", "result": "fail", "timestamp": {"seconds": 1, "nanos": 0}},
         {"policy": "deleted", "result": "fail"},
     )
-    check("the text explains the ignored results", "The ignored results show" in site.portcullis("migrate", "plan")[1])
+    explains = ["The ignored results show" in site.portcullis("migrate", "plan", *flags)[1] for flags in ([], ["-v"])]
+    check("-v explains the ignored results", explains == [False, True], explains)
     check("an old result is only a note", found(plan(0), "report-outdated") == {"Reports": ["ConfigMap shop/repaired"]})
     report(config_map("bad", "shop"), {"policy": "good", "result": "pass"})
     check(

@@ -17,11 +17,12 @@ import stage
 from framework.objects import CEL, classic, rules, thing
 from framework.plans.kyverno import Kyverno, Site, binding, rbac
 from framework.plans.runner import Runner, helm_record
-from operators import find_helm
+from operators import find_helm, run
 from stage import check
 
 import yaml
 from migration.planned_values import binds_requester
+from migration.surroundings import MUTATES_EXISTING
 
 SEED, RUNS = (int(word) for word in [*sys.argv[1:], *["1", "3"][len(sys.argv) - 1 :]])
 KYVERNO = Kyverno(version="v1.20.0")
@@ -200,7 +201,14 @@ def test_gates():
 echo failed Namespace c
 exit 1""",
     )
-    runner.rolls_back_another_owner(PORTCULLIS=with_backlog)
+    (plan / "comparison.txt").unlink()
+    text = runner.rolls_back_another_owner(PORTCULLIS=with_backlog)
+    compared = (plan / "comparison.txt").read_text()
+    check(
+        "the rollback ends with the comparison",
+        compared and compared in text and "incomplete" not in text,
+        text[-2500:],
+    )
     saved = [(plan / name).read_text() for name in ("held-objects.txt", "unfinished-triggers.txt")]
     check(
         "the rollback saves what Kyverno will not know", saved == ["held Secret a/b\n", "failed Namespace c\n"], saved
@@ -261,6 +269,20 @@ def check_the_last_step():
     check("such a checkpoint does not delay the last step", site.migrate("status", "--before=stop-predicting")[0] == 0)
 
 
+def check_the_values():
+    def rendered(*words):
+        text = run([helm, *words, "--namespace=gate"], env=site.kubectl.environment)[1]
+        return [o for o in yaml.safe_load_all(text) if o and o["kind"] in ("Deployment", "ClusterRole", "ConfigMap")]
+
+    installed = rendered("get", "manifest", "portcullis")
+    later = rendered(
+        "template", "portcullis", stage.ROOT / "deploy/chart", "--no-hooks", "-f", plan / "chart-values.yaml"
+    )
+    check("chart-values.yaml alone gives the same installation", installed and later == installed, (installed, later))
+    saved = [path.read_text() for path in plan.glob("chart-values-*.yaml")]
+    check("and a user's file of that name is kept", saved == ["mine: 1\n"], saved)
+
+
 def test_uninstall():
     records = helm_record(KYVERNO.release, "default", KYVERNO.namespace), helm_record(KYVERNO.release, "gate", "gate")
     wrapped = "# Source: kyverno/charts/kyverno/templates/admission-controller/deployment.yaml"
@@ -275,8 +297,12 @@ def test_uninstall():
 
     check("Portcullis runs Kyverno's UpdateRequests", reads_update_requests() == [True, True])
     runner.is_refused("stop-predicting.sh", "Kyverno is still installed")
+    check("no rule needs the prediction", site.migrate("status", "--before=uninstall")[1].get("predictionIsUnused"))
+    site.put(MUTATES_EXISTING)  # the plan does not know it
+    (plan / "chart-values.yaml").write_text("mine: 1\n")
     runner.succeeds("uninstall.sh", "done", "portcullis")
     runner.is_refused("stop-predicting.sh", "MIGRATE_ACCEPT_CHANGES=yes")
+    check_the_values()
     check("... and no longer does, also after a later upgrade", reads_update_requests() == [False, False])
     own = site.get(stage.config_map("portcullis-settings", "gate")).get("data")
     later = yaml.safe_load((plan / "controllers.yaml").read_text())["kyvernoSettings"]

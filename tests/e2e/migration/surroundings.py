@@ -3,11 +3,21 @@
 import json
 
 import stage
-from framework.objects import classic, thing
+from framework.objects import CEL, RBAC, classic, thing, validating
 from framework.plans.kyverno import READ, Kyverno, rbac, rule
 from stage import check, config_map
 
+import yaml
+
 NEW = Kyverno(version="v1.20.0")
+MUTATES_EXISTING = classic(
+    "existing",
+    match={"names": ["trigger"]},
+    mutate={
+        "targets": [{"apiVersion": "v1", "kind": "ConfigMap", "namespace": "default", "name": "target"}],
+        "patchStrategicMerge": {"data": {"seen": "yes"}},
+    },
+)
 HELM, KUSTOMIZE = "helm.toolkit.fluxcd.io", "kustomize.toolkit.fluxcd.io"
 
 
@@ -37,6 +47,127 @@ def test_default_installation_of_1_20(site, directory, put):
         ["portcullis explain" in one["message"] for one in attention(document)] == [True],
         attention(document),
     )
+
+
+def with_exceptions_from(namespace, version):
+    flags = [f"--exceptionNamespace={namespace}"] if namespace else []
+    return NEW.deployment("admission", "--enablePolicyException=true", *flags, version=version)
+
+
+def cel_exception(namespace):
+    reference = {"name": "limits", "kind": "NamespacedValidatingPolicy"}
+    return thing("PolicyException", "spares", namespace, CEL, spec={"policyRefs": [reference]})
+
+
+def test_flags_of_later_versions(site, directory, put):
+    harmless = (
+        "--registryResponseHeaderTimeout=0s --imageVerifyNegativeCacheTTL=1m --imageVerifyPayloadLimit=0 "
+        "--imageDataCacheEnabled=true --imageDataCacheMaxSize=1 --imageDataCacheTTLDuration=1h "
+        "--imageDataCacheTagTTLDuration=1m --enableMultiArchImageVerification=false --enableNamespacedPolicies=true"
+    )
+    put(NEW.deployment("admission", *harmless.split(), version="v1.20.1"))
+    check("they need no attention", not attention(document := plan(site, directory)), attention(document))
+    put(NEW.deployment("admission", "--enableMultiArchImageVerification", version="v1.20.1"))
+    told = [one["message"] for one in attention(plan(site, directory))]
+    check("unless they change a verdict", ["sign the index" in one for one in told] == [True], told)
+
+
+def test_exceptions_of_other_tenants(site, directory, put):
+    def widened(document):
+        return {
+            (one["subject"], *one["objects"])
+            for one in attention(document)
+            if one.get("difference") == "exceptions-across-namespaces"
+        }
+
+    put(validating("limits", namespace="shop"), *map(cel_exception, ("shop", "default", "sec")))
+    foreign = {(f"PolicyException {ns}/spares", "NamespacedValidatingPolicy shop/limits") for ns in ("default", "sec")}
+    for version, is_confined in {"v1.19.2": False, "v1.19.3": True, "v1.20.0": False, "v1.20.1": True}.items():
+        put(with_exceptions_from("*", version))
+        document = plan(site, directory)
+        check(f"{version}: the plan flags `*`", attention(document, "exceptions-everywhere"), attention(document))
+        check("and names what would reach further", widened(document) == (foreign if is_confined else set()), document)
+        put(with_exceptions_from("", version))
+        trusted = plan(site, directory)["values"]["exceptionNamespaces"]
+        check("without the flag it trusts what Kyverno does", bool(trusted) != is_confined, trusted)
+    put(with_exceptions_from("sec", "v1.20.1"))
+    document = plan(site, directory)
+    check(
+        "a central namespace reaches as far as before",
+        not widened(document) and not attention(document, "exceptions-everywhere"),
+        attention(document),
+    )
+    put(with_exceptions_from("*", "v1.20.1"))
+    (directory / "my-values.yaml").write_text("{exceptionNamespaces: [sec], selfServiceExceptions: true}")
+    document = plan(site, directory)
+    (directory / "my-values.yaml").unlink()
+    codes = {one["code"] for one in attention(document)}
+    check(
+        "the offer of self-service can be taken",
+        not codes & {"exceptions-everywhere", "values-replaced"},
+        attention(document),
+    )
+    check(
+        "then only the central exception reaches further",
+        [one[0] for one in widened(document)] == ["PolicyException sec/spares"],
+    )
+    [ending] = attention(document, "exception-ends")
+    check(
+        "and the plan names the others",
+        sorted(ending["objects"]) == [f"PolicyException {ns}/spares" for ns in ("default", "shop")],
+        ending,
+    )
+
+
+def test_namespaced_policies_that_are_switched_off(site, directory, put):
+    def asleep():
+        return {(one["subject"], *one["objects"]) for one in attention(plan(site, directory), "policy-asleep")} - {
+            ("The cut-over",)
+        }
+
+    put(policy := validating("limits", namespace="shop"), validating("central", "true"), config_map("old", "shop"))
+    name = "NamespacedValidatingPolicy shop/limits"
+    wanted = {(name,), (name, "ConfigMap shop/old")}
+    check("by default they run", not asleep(), asleep())
+    put(NEW.deployment("admission", "--enableNamespacedPolicies=false"))
+    check("with the flag they sleep, and the plan shows their effect", asleep() == wanted, asleep())
+    reasons = site.migrate("status", "--before=enforce", "--plan", directory)[1]["next"]["reasons"]
+    check("the cut-over waits", any(f"switched off, do not run {name}," in one for one in reasons), reasons)
+    (directory / "accepted-policies.txt").write_text(name)
+    check("until they are accepted", not asleep(), asleep())
+    (directory / "accepted-policies.txt").unlink()
+    put(NEW.deployment("admission"))
+    off = {"type": "NamespacedPoliciesEnabled", "status": "False", "reason": "Disabled", "message": ""}
+    off["lastTransitionTime"] = "2026-01-01T00:00:00Z"
+    site.cluster.patch(policy, {"status": {"conditionStatus": {"conditions": [off]}}}, "/status")
+    check("their status counts without the flag", asleep() == wanted, asleep())
+
+
+def test_roles_that_only_view(site, directory, put):
+    def aggregated(role):
+        labels = {f"{RBAC}/aggregate-to-{role}": "true"}
+        return NEW.own(
+            "rbac", rbac("ClusterRole", f"for-{role}", labels=labels, rules=[rule("policies", READ, "kyverno.io")])
+        )
+
+    def outcome():
+        document = plan(site, directory)
+        return document["values"].get("userRoles"), any("for-view" in one for one in document["protected"])
+
+    put(aggregated("view"))
+    check("Kyverno's role stays, and `admin` gains nothing", outcome() == (None, True), outcome())
+    put(aggregated("admin"))
+    check("with both, the chart has its own roles", outcome() == (True, False), outcome())
+
+
+def test_the_end_of_the_prediction(site, directory, put):
+    def predicts():
+        plan(site, directory)
+        return [yaml.safe_load(path.read_text())["predictKyverno"] for path in sorted(directory.glob("stage-[345]-*"))]
+
+    check("without a rule that needs it, it ends with Kyverno", predicts() == [True, False, False], predicts())
+    put(MUTATES_EXISTING)
+    check("a mutate-existing rule needs it", predicts() == [True, True, False], predicts())
 
 
 def test_sleeping_policies(site, directory, put):

@@ -37,6 +37,7 @@ class LocalPod(threading.Thread):
         self.folder = cluster.work / "pods" / self.name
         self.folder.mkdir(parents=True, exist_ok=True)
         self.log = self.folder / "log"
+        self.log_starts: list[int] = []  # where in the log each run of the container begins
         self.process: subprocess.Popen[bytes] | None = None
         self.deleted = threading.Event()
         self.is_ready = False
@@ -164,6 +165,7 @@ class LocalPod(threading.Thread):
         self.write_volumes()
         environment = self.environment()
         with open(self.log, "a") as log:
+            self.log_starts.append(log.tell())
             process = self.process = subprocess.Popen(
                 self.command(environment),
                 cwd=self.folder,

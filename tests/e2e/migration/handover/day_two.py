@@ -1,12 +1,13 @@
 """What a team does around and after the end of its migration."""
 
 import json
+import pathlib
 import subprocess
 
 import stage
-from framework.objects import thing
+from framework.objects import CEL, rules, thing
 from framework.whole_cluster.control_plane import Object, eventually
-from framework.whole_cluster.installation import WholeCluster
+from framework.whole_cluster.installation import CHART, WholeCluster
 from stage import check
 
 from migration.handover import material
@@ -34,6 +35,35 @@ def edit_notes(cluster: WholeCluster, stream: Stream) -> None:
     cluster.call("POST", "/api/v1/namespaces", thing("Namespace", "team-edited"))
     cluster.require("the notes", lambda: path in stream.objects)
     cluster.call("PATCH", path, {"data": {"text": "edited"}})
+
+
+def check_viewers(cluster: WholeCluster) -> None:
+    cluster.bind("view", "User", "viewer")
+    viewer = {"username": "viewer", "groups": ["system:authenticated"]}
+    for path in (POLICIES, f"/apis/{CEL}/validatingpolicies", f"/apis/{CEL}/policyexceptions"):
+        check(f"the role view reads {path}", eventually(lambda path=path: cluster.call("GET", path, user=viewer)))
+        check("and cannot write there", cluster.request("DELETE", path + "?dryRun=All", user=viewer).status == 403)
+
+
+def add_policy(cluster: WholeCluster, stream: Stream, plan: pathlib.Path) -> None:
+    """Follows "When you add policies" with a policy that needs a new permission, while the stream runs."""
+    stream.step = "after a new policy"
+    account = "{'apiVersion': dyn('v1'), 'kind': dyn('ServiceAccount'), 'metadata': dyn({'name': 'deployer'})}"
+    spec = {
+        "matchConstraints": rules("namespaces"),
+        "matchConditions": [{"name": "teams", "expression": "object.metadata.name.startsWith('team-')"}],
+        "generate": [{"expression": f"generator.Apply(object.metadata.name, [{account}])"}],
+    }
+    policy, values = cluster.work / "deployer.json", plan / "chart-values.yaml"
+    policy.write_text(json.dumps(thing("GeneratingPolicy", "deployer", version=CEL, spec=spec)))
+    cluster.run(stage.BINARY, "create", "chart-values", policy, "--values", values, "-o", values)
+    cluster.helm("upgrade", "portcullis", CHART, f"--values={values}")
+    cluster.wait_for_rollout()
+    cluster.run("kubectl", "create", "--validate=false", f"--filename={policy}")
+    stream.wait(17)
+    stream.check_generated(stage.PATIENCE)
+    path = f"/api/v1/namespaces/{stream.teams[-1]}/serviceaccounts/deployer"
+    check("the new policy generates", eventually(lambda: cluster.call("GET", path), stage.PATIENCE))
 
 
 def pause(cluster: WholeCluster, is_paused: bool) -> None:

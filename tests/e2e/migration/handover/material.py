@@ -10,6 +10,7 @@ import re
 from admission.workloads import policies
 from framework.objects import CEL, NOT_BAD, RBAC, binding, classic, deny, mutating, rules, thing, validating
 from framework.whole_cluster.control_plane import Object
+from framework.whole_cluster.installation import CHART, WholeCluster
 
 NAME = "{{request.object.metadata.name}}"
 NAMESPACES = ("stream", "inventory", "sources")
@@ -19,6 +20,7 @@ SEEN = thing("ConfigMap", "seen", "inventory", data={"first": "yes"})
 STREAM = {"namespaces": ["stream"]}
 IN_STREAM = {"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "stream"}}}
 VALUES = pathlib.Path(__file__).resolve().parent / "kyverno-values.yaml"
+STAND_IN = pathlib.Path(__file__).resolve().parent / "stand_in"
 NEEDS_NETWORK = r'"(imageRegistry|verifyImages|service)":|http\.(Get|Post)|image\.GetMetadata'
 
 
@@ -29,6 +31,17 @@ class Generated:
     policy: str
     path: str
     has: Object  # a part of the object
+
+
+def create_own_crds(cluster: WholeCluster) -> None:
+    """The stand-in's chart has no CRDs for policies and reports."""
+    cluster.run(
+        "kubectl", "create", "--validate=false", *(f"--filename={path}" for path in CHART.glob("*-crds/crds.yaml"))
+    )
+
+
+def is_classic(o: Object) -> bool:
+    return bool(o["apiVersion"].startswith("kyverno.io/") and o["kind"] != "GlobalContextEntry")
 
 
 def for_teams(name: str, kind: str = "ConfigMap", also: tuple[str, ...] = (), **generate: object) -> Object:
@@ -79,7 +92,7 @@ def in_cel() -> tuple[list[Object], list[Generated]]:
 
     def generating(policy: Object) -> Object:
         rule = policy["spec"]["rules"][0]
-        target = rule["generate"]
+        target, match = rule["generate"], rule["match"]["any"][0]["resources"]
         fields = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": target["name"]}} | target["data"]
         members = ", ".join(f'"{key}": dyn({json.dumps(value)})' for key, value in fields.items())
         expression = f'generator.Apply("{target["namespace"]}", [{{{members}}}])'
@@ -92,9 +105,15 @@ def in_cel() -> tuple[list[Object], list[Generated]]:
             version=CEL,
             spec={
                 "matchConstraints": rules(
-                    "namespaces", operations=("CREATE", "UPDATE") if target["synchronize"] else ("CREATE",)
+                    "namespaces",
+                    operations=match.get("operations", ("CREATE", "UPDATE") if target["synchronize"] else ("CREATE",)),
                 ),
-                "matchConditions": [{"name": "teams", "expression": "object.metadata.name.startsWith('team-')"}],
+                "matchConditions": [
+                    {
+                        "name": "teams",
+                        "expression": f"object.metadata.name.startsWith('{match['names'][0].rstrip('*')}')",
+                    }
+                ],
                 "evaluation": {"synchronize": {"enabled": target["synchronize"]}},
                 "generate": [{"expression": expression}],
             },
@@ -104,12 +123,24 @@ def in_cel() -> tuple[list[Object], list[Generated]]:
 
     names = ("settings", "once", "owner", "inventory")
     made, generated = basic()
+    on_creation = for_teams(REVOCABLE + "pull", data={"data": {"login": "robot"}})
+    on_creation["spec"]["rules"][0]["match"]["any"][0]["resources"] |= {"names": ["labelled"], "operations": ["CREATE"]}
+    # For an object without labels, its expression ends in an error.
+    owned = validating(
+        "owned",
+        "object.metadata.labels.owner != ''",
+        match=rules("limitranges") | IN_STREAM,
+        failurePolicy="Fail",
+        autogen={"podControllers": {"controllers": []}, "validatingAdmissionPolicy": {"enabled": True}},
+    )
     return (
         [
             validating("guard", NOT_BAD, match=IN_STREAM),
             validating("cel-guard", NOT_BAD, match=rules("serviceaccounts") | IN_STREAM),
             mutating("mark", "Object{metadata: Object.metadata{labels: {'marked': 'yes'}}}", match=IN_STREAM),
             *(generating(o) for o in made if o["metadata"]["name"] in names),
+            generating(on_creation),
+            owned,
         ],
         [one for one in generated if one.policy in names],
     )
@@ -190,7 +221,7 @@ def of_every_kind(kyverno_namespace: str, background_account: str) -> tuple[list
             kyverno_namespace,
             CEL,
             spec={
-                "policyRefs": [{"name": "cel-guard", "kind": "ValidatingPolicy"}],
+                "policyRefs": [{"name": name, "kind": "ValidatingPolicy"} for name in ("cel-guard", "guard")],
                 "matchConditions": [{"name": "exempt", "expression": "object.metadata.name.startsWith('exempt-')"}],
             },
         ),
@@ -224,7 +255,7 @@ def of_every_kind(kyverno_namespace: str, background_account: str) -> tuple[list
     ]
 
 
-def from_library(root: pathlib.Path, count: int, seed: int) -> list[policies.Policy]:
+def from_library(root: pathlib.Path, count: int, seed: int, has_classic: bool) -> list[policies.Policy]:
     """Validating and mutating policies about workloads, which contact nothing."""
     limits = policies.limits()
     usable = [
@@ -232,6 +263,7 @@ def from_library(root: pathlib.Path, count: int, seed: int) -> list[policies.Pol
         for policy in policies.library(root)
         if (policy.validates or policy.mutates)
         and not policy.generates
+        and (has_classic or not is_classic(policy.document))
         and limits.get(policy.name) != policies.CANNOT_RUN
         and any(map(policy.names, policies.WORKLOADS))
         and not policy.document["kind"].startswith("Image")

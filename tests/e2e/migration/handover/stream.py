@@ -51,6 +51,7 @@ class Stream(threading.Thread):
         # Kyverno sometimes deletes an object with its trigger, takes that for drift, and creates it again. No engine then knows its trigger.
         self.removed: set[str] = set()  # names in the inventory
         self.revived: set[str] = set()
+        self.listed: set[str] = set()  # names in the inventory that a comparison has offered to delete
         self.deleted_at: dict[str, float] = {}
         self.leader = ""
         self.leader_changes: list[float] = []
@@ -72,11 +73,15 @@ class Stream(threading.Thread):
 
     def left_over(self) -> set[str]:
         """The deleted Namespaces that may stay in the inventory. Portcullis holds what nobody wants when it takes over."""
-        return self.revived | {
-            name
-            for name, at in list(self.deleted_at.items())
-            if any(abs(at - change) < HAND_OVER for change in self.leader_changes)
-        }
+        return (
+            self.revived
+            | self.listed
+            | {
+                name
+                for name, at in list(self.deleted_at.items())
+                if any(abs(at - change) < HAND_OVER for change in self.leader_changes)
+            }
+        )
 
     def on_object(self, path: str, event: str, o: Object) -> None:
         policy = o["metadata"].get("labels", {}).get("generate.kyverno.io/policy-name", "")

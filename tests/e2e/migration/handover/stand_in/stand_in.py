@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Plays Kyverno's four controllers, by the name under which it is called. It knows only the policies of material.basic() and material.in_cel().
+"""Plays Kyverno's four controllers, by the name under which it is called. It knows only the policies of material.basic(), material.in_cel() and observed.py.
 
 It repeats what Kyverno 1.19 was seen to do around a migration:
 - It is ready some time before it registers its webhooks, recreates them when they are deleted, and deletes them when it is scaled to 0.
@@ -7,9 +7,15 @@ It repeats what Kyverno 1.19 was seen to do around a migration:
 - Its webhook writes an UpdateRequest for each trigger. The background controller runs and deletes those, and labels what it generates.
 - It draws new values for synchronized passwords, although nothing has changed.
 
-The rest follows Kyverno's source, and was not seen:
+- It generates a native policy for a ValidatingPolicy that asks for one.
 - As from 1.19.2 on, only its admission controller and the account in --backgroundServiceAccountName may set the labels of generated objects.
-- As 1.20, it runs no classic policy, marks each as unsupported, and denies writing one.
+
+It also repeats what Kyverno 1.20 was seen to do:
+- It runs no classic policy, marks each as unsupported, and denies writing one. Its chart refuses stored ones unless that is acknowledged.
+- It deletes only the generated objects that it remembers. When it starts, it learns those whose trigger exists.
+- Any update of a trigger deletes the objects of a synchronized GeneratingPolicy that matches only CREATE.
+
+Its Events follow Kyverno's source, and were not seen: each failed ValidatingPolicy gets "Resource Blocked", even one that only audits.
 """
 
 import base64
@@ -52,6 +58,8 @@ TRUST.verify_flags &= ~ssl.VERIFY_X509_STRICT
 stopped, connections = threading.Event(), threading.local()
 classic_policies: dict[str, Object] = {}
 cel_rules: dict[str, Object] = {}  # each GeneratingPolicy has its classic rule in an annotation
+validating_policies: dict[str, Object] = {}
+remembered: set[str] = set()  # the paths of the generated objects that the background controller knows
 
 
 def call(method: str, path: str, body: Object | None = None) -> Object:
@@ -106,10 +114,13 @@ def load_policies() -> None:
 def request_updates(request: Object) -> None:
     metadata = (request["object"] or request["oldObject"])["metadata"]
     trigger = {"apiVersion": "v1", "kind": "Namespace", "name": metadata["name"], "uid": metadata["uid"]}
-    deletes = request["operation"] == "DELETE"
+    deletes = request["operation"] != "CREATE"
     for name, rule in generate_rules().items():
+        match = rule["match"]["any"][0]["resources"]
+        if request["operation"] == "UPDATE" and not (IS_1_20 and match.get("operations") == ["CREATE"]):
+            continue
         if (rule["generate"]["synchronize"] or not deletes) and any(
-            fnmatch.fnmatch(trigger["name"], pattern) for pattern in rule["match"]["any"][0]["resources"]["names"]
+            fnmatch.fnmatch(trigger["name"], pattern) for pattern in match["names"]
         ):
             spec = {
                 "requestType": "cel-generate" if IS_1_20 else "generate",
@@ -145,6 +156,22 @@ def protect_labels(request: Object) -> Object:
     return {"allowed": False, "status": {"message": "Kyverno generate labels can only be set by Kyverno"}}
 
 
+def record_event(policy: str, request: Object) -> None:
+    metadata = (request["object"] or request["oldObject"])["metadata"]
+    event = {
+        "metadata": {"generateName": f"{policy}-"},
+        "eventTime": datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%dT%H:%M:%S.%fZ"),
+        "type": "Warning",
+        "reason": "PolicyViolation",
+        "action": "Resource Blocked",
+        "reportingController": "kyverno-admission",
+        "reportingInstance": "stand-in",
+        "regarding": {"kind": "ValidatingPolicy", "name": policy},
+        "related": {"kind": request["kind"]["kind"]} | {key: metadata[key] for key in ("namespace", "name", "uid")},
+    }
+    call("POST", "/apis/events.k8s.io/v1/namespaces/default/events", event)
+
+
 def review(path: str, request: Object) -> Object:
     kind = request["kind"]["kind"]
     if path.startswith("/protect"):
@@ -155,13 +182,13 @@ def review(path: str, request: Object) -> Object:
         if path.startswith("/validate") and not request.get("dryRun"):
             request_updates(request)
         return {"allowed": True}
-    if request["namespace"] != "stream" or request["operation"] != "CREATE":
+    if request["namespace"] != "stream":
         return {"allowed": True}
-    labels = request["object"]["metadata"].get("labels", {})
+    labels = (request["object"] or request["oldObject"])["metadata"].get("labels", {})
     if path.startswith("/mutate"):
         patch = (
             [{"op": "add", "path": "/metadata/labels", "value": labels | {"marked": "yes"}}]
-            if kind == "ConfigMap"
+            if (kind, request["operation"]) == ("ConfigMap", "CREATE")
             else []
         )
         return {
@@ -169,7 +196,12 @@ def review(path: str, request: Object) -> Object:
             "patchType": "JSONPatch",
             "patch": base64.b64encode(json.dumps(patch).encode()).decode(),
         }
-    if "bad" in labels and (kind != "ConfigMap" or IS_1_20 or is_ready(classic_policies.get("guard", {}))):
+    if "audits" in validating_policies:
+        record_event("audits", request)
+    is_forbidden = ("kept" if request["operation"] == "DELETE" else "bad") in labels
+    is_awake = kind != "ConfigMap" or IS_1_20 or is_ready(classic_policies.get("guard", {}))
+    if is_forbidden and is_awake and not request["name"].startswith("exempt-"):
+        record_event("guard", request)
         return {"allowed": False, "status": {"message": "the guard says no"}}
     return {"allowed": True}
 
@@ -202,9 +234,10 @@ def register() -> None:
     resources = {
         "apiGroups": [""],
         "apiVersions": ["v1"],
-        "operations": ["CREATE", "DELETE"],
+        "operations": ["CREATE", "UPDATE", "DELETE"],
         "resources": ["configmaps", "serviceaccounts", "namespaces"],
     }
+    workloads = resources | {"apiGroups": ["", "apps"], "resources": ["pods", "deployments", "secrets"]}
     others = {
         "matchExpressions": [
             {"key": "kubernetes.io/metadata.name", "operator": "NotIn", "values": ["kube-system", NAMESPACE]}
@@ -246,12 +279,26 @@ def register() -> None:
                     },
                 }
             )
+            in_stream = {"matchLabels": {"kubernetes.io/metadata.name": "stream"}}
+            hooks.append(hook | {"name": "workloads.kyverno.svc", "rules": [workloads], "namespaceSelector": in_stream})
         if not call("GET", f"{CONFIGURATIONS.format(kind)}/{name}"):
             call(
                 "POST",
                 CONFIGURATIONS.format(kind),
                 {"metadata": {"name": name, "labels": {"webhook.kyverno.io/managed-by": "kyverno"}}, "webhooks": hooks},
             )
+
+
+def generate_native_policy(policy: Object) -> None:
+    name, base = "vpol-" + policy["metadata"]["name"], "/apis/admissionregistration.k8s.io/v1/validatingadmission"
+    owner = {"apiVersion": "policies.kyverno.io/v1beta1", "kind": "ValidatingPolicy"}
+    owner |= {key: policy["metadata"][key] for key in ("name", "uid")}
+    metadata = {"labels": {"app.kubernetes.io/managed-by": "kyverno"}, "ownerReferences": [owner]}
+    native = {key: policy["spec"][key] for key in ("matchConstraints", "validations", "failurePolicy")}
+    binding = {"policyName": name, "validationActions": policy["spec"]["validationActions"]}
+    for plural, own_name, spec in (("policies", name, native), ("policybindings", f"{name}-binding", binding)):
+        if not call("GET", f"{base}{plural}/{own_name}"):
+            call("POST", base + plural, {"metadata": metadata | {"name": own_name}, "spec": spec})
 
 
 def write_statuses() -> None:
@@ -274,6 +321,10 @@ def write_statuses() -> None:
         *((f"/apis/policies.kyverno.io/v1/{verb}policies", cel) for verb in ("validating", "mutating")),
     ):
         for o in call("GET", collection).get("items", []):
+            if o["kind"] == "ValidatingPolicy":
+                validating_policies[o["metadata"]["name"]] = o
+                if o["spec"].get("autogen", {}).get("validatingAdmissionPolicy", {}).get("enabled"):
+                    generate_native_policy(o)
             if any(o.get("status", {}).get(key) != value for key, value in status.items()):
                 call("PATCH", f"{collection}/{o['metadata']['name']}/status", {"status": status})
 
@@ -317,8 +368,10 @@ def run_request(spec: Object) -> bool:
     )
     rule = json.loads(re.sub(r"\{\{ random.*? \}\}", secrets.token_hex(8), text))
     collection = f"/api/v1/namespaces/{rule['namespace']}/{rule['kind'].lower()}s"
+    path = f"{collection}/{rule['name']}"
     if entry["deleteDownstream"]:
-        call("DELETE", f"{collection}/{rule['name']}")
+        if path in remembered or not IS_1_20:
+            call("DELETE", path)
         return True
     namespace = call("GET", f"/api/v1/namespaces/{trigger['name']}")
     if not namespace:  # it may not be stored yet
@@ -327,7 +380,8 @@ def run_request(spec: Object) -> bool:
             - datetime.datetime.fromisoformat(request["object"]["metadata"]["creationTimestamp"]).timestamp()
             > 35
         )
-    if "deletionTimestamp" in namespace["metadata"] or call("GET", f"{collection}/{rule['name']}"):
+    remembered.add(path)
+    if "deletionTimestamp" in namespace["metadata"] or call("GET", path):
         return True
     links = {
         "policy-name": spec["policy"],
@@ -356,6 +410,17 @@ def run_request(spec: Object) -> bool:
     return bool(call("POST", collection, rule["data"] | {"metadata": {"name": rule["name"], "labels": labels}}))
 
 
+def remember_objects() -> None:
+    triggers = {
+        o["metadata"]["uid"]
+        for o in call("GET", "/api/v1/namespaces").get("items", [])
+        if "deletionTimestamp" not in o["metadata"]
+    }
+    for o in call("GET", f"/api/v1/configmaps?labelSelector={LABEL}trigger-uid").get("items", []):
+        if o["metadata"]["labels"][LABEL + "trigger-uid"] in triggers:
+            remembered.add(f"/api/v1/namespaces/{o['metadata']['namespace']}/configmaps/{o['metadata']['name']}")
+
+
 def run_requests() -> None:
     load_policies()
     for o in sorted(call("GET", REQUESTS).get("items", []), key=lambda o: int(o["metadata"]["resourceVersion"])):
@@ -377,6 +442,7 @@ signal.signal(signal.SIGTERM, lambda *_: stopped.set())
 if PROGRAM == "kyverno":
     admission_controller()
 elif PROGRAM == "background-controller":
+    remember_objects()
     repeat(run_requests, REQUEST_DELAY)
 else:
     stopped.wait()

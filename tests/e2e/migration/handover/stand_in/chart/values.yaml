@@ -1,4 +1,5 @@
 version: "" # of the Kyverno to play, such as v1.20.0; if empty, the appVersion
+upgrade: {acknowledgeLegacyPoliciesNotEnforced: false}
 # By component: the executable, its flags, and what it may do beyond the ClusterRole `view`.
 components:
   admission-controller:
@@ -7,6 +8,8 @@ components:
            "--backgroundServiceAccountName=system:serviceaccount:{{ .Release.Namespace }}:kyverno-background-controller"]
     rules:
       - {apiGroups: [admissionregistration.k8s.io], resources: [validatingwebhookconfigurations, mutatingwebhookconfigurations], verbs: [get, create, deletecollection]}
+      - {apiGroups: [admissionregistration.k8s.io], resources: [validatingadmissionpolicies, validatingadmissionpolicybindings], verbs: [get, create]}
+      - {apiGroups: [events.k8s.io], resources: [events], verbs: [create]}
       - &policies
         apiGroups: [kyverno.io, policies.kyverno.io]
         resources: [clusterpolicies, clusterpolicies/status, generatingpolicies, mutatingpolicies, mutatingpolicies/status,
