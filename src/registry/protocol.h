@@ -16,6 +16,7 @@
 namespace portcullis::registry {
 
 inline constexpr std::string_view kDockerHub = "index.docker.io";
+inline constexpr std::string_view kOciManifest = "application/vnd.oci.image.manifest.v1+json";
 
 struct ImageName {
   std::string host;  // includes the port, if any

@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::size_t kMaxBlob = std::size_t{32} << 20;
 constexpr int kMaxReferrerPages = 100;
+constexpr int kMaxNestedIndexes = 32;
 
 // Returns true if the response shows that the registry has no referrers API. The OCI specification
 // asks for 404 in that case. Like go-containerregistry, this also accepts 400, 406 and a response
@@ -37,6 +38,34 @@ bool IsDefaultPlatform(const doc::Value& descriptor) {
   const doc::Value platform = doc::MapAt(descriptor, "platform");
   return platform.StringAt("os", "linux") == "linux" &&
          platform.StringAt("architecture", "amd64") == "amd64";
+}
+
+bool DescribesIndex(const doc::Value& descriptor) {
+  const std::string_view type = descriptor.StringAt("mediaType");
+  return type == "application/vnd.oci.image.index.v1+json" ||
+         type == "application/vnd.docker.distribution.manifest.list.v2+json";
+}
+
+// Returns true if a container runtime may choose this entry of an index. Builders give attestations
+// the platform `unknown`. An entry with any other platform counts whatever its media type, because
+// a runtime may choose by the platform alone.
+bool MayBePulled(const doc::Value& descriptor) {
+  if (const doc::Value* platform = doc::Member(descriptor, "platform"))
+    return platform->StringAt("os") != "unknown" && platform->StringAt("architecture") != "unknown";
+  const std::string_view type = descriptor.StringAt("mediaType");
+  return type.empty() || type == kOciManifest || DescribesIndex(descriptor) ||
+         type == "application/vnd.docker.distribution.manifest.v2+json";
+}
+
+// Returns the item of the metadata's list `platforms` for an entry of an index.
+doc::Value PlatformEntry(const doc::Value& descriptor, const ImageName& image, base::Arena& arena) {
+  doc::MapBuilder entry;
+  entry.Set("reference",
+            doc::Value::String(arena.Join({image.Name(), "@", descriptor.StringAt("digest")})));
+  for (const std::string_view field : {"digest", "mediaType", "size", "platform"}) {
+    if (const doc::Value* value = doc::Member(descriptor, field)) entry.Set(field, *value);
+  }
+  return entry.Build(arena);
 }
 
 }  // namespace
@@ -156,6 +185,25 @@ base::Result<std::vector<doc::Value>> Repository::GetReferrers(const std::string
                                                     std::to_string(kMaxReferrerPages) + " pages");
 }
 
+base::Result<void> Repository::AddPlatformImages(const doc::Value& index, int& indexes_left,
+                                                 std::vector<doc::Value>& out) {
+  for (const doc::Value& descriptor : doc::Items(index, "manifests")) {
+    if (!MayBePulled(descriptor)) continue;
+    if (!DescribesIndex(descriptor)) {
+      out.push_back(descriptor);
+      continue;
+    }
+    if (--indexes_left < 0) {
+      return base::Error(
+          base::ErrorCode::kTooMany,
+          "the image has more than " + std::to_string(kMaxNestedIndexes) + " nested indexes");
+    }
+    PC_ASSIGN(const Manifest nested, GetChild(descriptor));
+    PC_TRY(AddPlatformImages(nested.document, indexes_left, out));
+  }
+  return {};
+}
+
 base::Result<std::string> Repository::GetMetadata(std::string_view written) {
   PC_ASSIGN(const ImageName given, ParseImageName(written));
   PC_ASSIGN(Manifest manifest, GetManifest(image_.digest));
@@ -171,17 +219,22 @@ base::Result<std::string> Repository::GetMetadata(std::string_view written) {
   set("identifier", given.reference());
   set("tag", given.tag);
   set("digest", image_.digest);
-  constexpr int kMaxIndexDepth = 4;
-  for (int depth = 0; depth < kMaxIndexDepth && manifest.document.Find("manifests") != nullptr;
-       ++depth) {
-    if (depth == 0) out.Set("imageIndex", manifest.document);
-    const auto children = doc::Items(manifest.document, "manifests");
-    const auto child = std::ranges::find_if(children, IsDefaultPlatform);
-    if (child == children.end()) {
+  if (manifest.document.Find("manifests") != nullptr) {
+    std::vector<doc::Value> images;
+    int indexes_left = kMaxNestedIndexes;
+    PC_TRY(AddPlatformImages(manifest.document, indexes_left, images));
+    if (images.empty()) {
       return base::Error(base::ErrorCode::kNotFound,
-                         "no child with platform linux/amd64 in index " + std::string(written));
+                         "no image for any platform in index " + std::string(written));
     }
-    PC_ASSIGN(manifest, GetChild(*child));
+    // The list is never shortened or left out. A policy would then take `config` for that of the
+    // only platform.
+    doc::ListBuilder platforms;
+    for (const doc::Value& image : images) platforms.Add(PlatformEntry(image, given, arena_));
+    out.Set("imageIndex", manifest.document);
+    out.Set("platforms", platforms.Build(arena_));
+    const auto preferred = std::ranges::find_if(images, IsDefaultPlatform);
+    PC_ASSIGN(manifest, GetChild(preferred != images.end() ? *preferred : images.front()));
   }
   PC_ASSIGN(const std::string text,
             GetBlob(doc::MapAt(manifest.document, "config").StringAt("digest")));

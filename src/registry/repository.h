@@ -72,6 +72,10 @@ class Repository {
 
  private:
   base::Result<std::string> GetContent(std::string_view kind, const std::string& reference);
+  // Appends the descriptor of each image that a runtime may pull from `index`. A nested index is
+  // replaced by its images, and uses up one of `indexes_left`.
+  base::Result<void> AddPlatformImages(const doc::Value& index, int& indexes_left,
+                                       std::vector<doc::Value>& out);
 
   Client& client_;
   const ImageName image_;

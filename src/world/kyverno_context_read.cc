@@ -16,10 +16,22 @@ using doc::Value;
 using policy::kyverno::Field;
 using enum policy::kyverno::FieldType;
 
+constexpr Field kPlatformImage[] = {
+    {"reference", kString}, {"digest", kString}, {"mediaType", kString},
+    {"size", kInteger},     {"platform", kAny},
+};
 constexpr Field kImage[] = {
-    {"image", kString},      {"resolvedImage", kString}, {"registry", kString},
-    {"repository", kString}, {"tag", kString},           {"digest", kString},
-    {"imageIndex", kAny},    {"manifest", kAny},         {"config", kAny},
+    {"image", kString},
+    {"resolvedImage", kString},
+    {"registry", kString},
+    {"repository", kString},
+    {"tag", kString},
+    {"digest", kString},
+    {"imageIndex", kAny},
+    {"manifest", kAny},
+    {"config", kAny},
+    {"platforms", kObjects, kPlatformImage},
+    {"platformsOmitted", kString},
 };
 constexpr Field kNamedPath[] = {{"name", kString}, {"path", kString}, {"expression", kString}};
 constexpr Field kEntry[] = {

@@ -123,3 +123,13 @@
   peer: Kyverno 1.19 shows only the policy's message, and Kyverno 1.20 adds the reason in its own words
   reason: The policy's message cannot say whether the signature is missing or is by somebody else
   directions: [other-message]
+- id: config-beside-platforms
+  about: The metadata of an image for several platforms
+  what: For an image with several platforms, `config` and `manifest` in Portcullis belong to the linux/amd64 image, or else to the first platform. The list `platforms` has every image, also those of nested indexes, and `platformsOmitted` is never set
+  peer: Kyverno 1.19 and 1.20.0 have no `platforms`, and report an error for an index without linux/amd64. Kyverno 1.20.1 has no `config` for such an image, and leaves out a list of more than 32 platforms
+  reason: A policy that reads `config` should go on working on most public images, and an image should not be able to hide a platform
+  advice: To check every platform in a CEL policy, read `image.GetMetadata(p.reference)` for each item `p` of `platforms`. A classic rule sees only one platform
+  directions: [admits-more, denies-more, other-message]
+  policy: >-
+    rule.calls.exists(c, c in ['image.getmetadata', 'getimagedata']) ||
+    rule.family == 'classic' && rule.fields.exists(f, f.key == 'imageRegistry')

@@ -283,7 +283,7 @@ Value ClassicImageData(const Value& data, base::Arena& arena) {
   }
   const std::string_view digest = data.StringAt("digest");
   const std::string_view identifier = digest.empty() ? data.StringAt("tag") : digest;
-  for (const char* name : {"digest", "tag"}) out.Remove(name);
+  for (const char* name : {"digest", "tag", "platforms", "platformsOmitted"}) out.Remove(name);
   if (data.Find("identifier") != nullptr) {  // from a registry
     out.Set("resolvedImage", Value::String(arena.Join({data.StringAt("registry"), "/",
                                                        data.StringAt("repository"), "@", digest})));
