@@ -3,7 +3,11 @@
 
 #include "signature/identity.h"
 
+#include <ranges>
+#include <utility>
+
 #include "base/text.h"
+#include "signature/attestor_document.h"
 #include "signature/decode.h"
 
 namespace portcullis::signature {
@@ -15,18 +19,37 @@ constexpr int kOldIssuer = 1;
 constexpr int kUsername = 7;
 constexpr int kIssuer = 8;
 constexpr int kLastExtension = 24;
-constexpr std::string_view kExtensionNames[] = {
-    "oidcIssuer",         "githubWorkflowTrigger",    "githubWorkflowSha",
-    "githubWorkflowName", "githubWorkflowRepository", "githubWorkflowRef"};
+constexpr std::pair<std::string_view, int> kExtensionNames[] = {
+    {"oidcIssuer", kOldIssuer},
+    {"githubWorkflowTrigger", 2},
+    {"githubWorkflowSha", 3},
+    {"githubWorkflowName", 4},
+    {"githubWorkflowRepository", 5},
+    {"githubWorkflowRef", 6},
+    {"buildSignerURI", 9},
+    {"buildSignerDigest", 10},
+    {"runnerEnvironment", 11},
+    {"sourceRepositoryURI", 12},
+    {"sourceRepositoryDigest", 13},
+    {"sourceRepositoryRef", 14},
+    {"sourceRepositoryIdentifier", 15},
+    {"sourceRepositoryOwnerURI", 16},
+    {"sourceRepositoryOwnerIdentifier", 17},
+    {"buildConfigURI", 18},
+    {"buildConfigDigest", 19},
+    {"buildTrigger", 20},
+    {"runInvocationURI", 21},
+    {"sourceRepositoryVisibilityAtSigning", 22}};
 
 std::string FulcioOid(int number) { return "1.3.6.1.4.1.57264.1." + std::to_string(number); }
 
 // Returns the number of the Fulcio extension with this name or OID, or zero if it is unknown.
 int ExtensionNumber(std::string_view name) {
+  for (const auto& [known, number] : kExtensionNames) {
+    if (name == known) return number;
+  }
   for (int number = 1; number <= kLastExtension; ++number) {
-    if (name == FulcioOid(number) || (number < kUsername && name == kExtensionNames[number - 1])) {
-      return number;
-    }
+    if (name == FulcioOid(number)) return number;
   }
   return 0;
 }
@@ -68,12 +91,21 @@ std::vector<std::string> AlternativeNames(const X509* certificate) {
 
 }  // namespace
 
+bool IsKnownExtension(std::string_view name) { return ExtensionNumber(name) != 0; }
+
+std::vector<std::string_view> ExtensionNames() {
+  return kExtensionNames | std::views::keys | std::ranges::to<std::vector>();
+}
+
 base::Result<IdentityMatcher> IdentityMatcher::Create(const Attestor& attestor) {
   IdentityMatcher matcher;
   matcher.wildcards_ = attestor.wildcards;
   matcher.extensions_ = attestor.extensions;
   for (const auto& [name, value] : attestor.extensions) {
-    if (ExtensionNumber(name) == 0) return Invalid("invalid certificate extension key: " + name);
+    if (!IsKnownExtension(name)) return Invalid("invalid certificate extension key: " + name);
+    // An empty value would accept every certificate that lacks the extension.
+    if (value.empty() && ExtensionNumber(name) > kIssuer)
+      return Invalid("the certificate extension " + name + " needs a value");
   }
   for (const Identity& identity : attestor.identities) {
     Rule& rule = matcher.rules_.emplace_back();

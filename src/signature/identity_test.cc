@@ -53,6 +53,24 @@ TEST(SignerIdentity, TheOldIssuerExtensionCountsOnlyWithoutTheNewOne) {
   }
 }
 
+TEST(SignerIdentity, EachNewerExtensionHasAName) {
+  int number = 9;
+  for (const char* name :
+       {"buildSignerURI", "buildSignerDigest", "runnerEnvironment", "sourceRepositoryURI",
+        "sourceRepositoryDigest", "sourceRepositoryRef", "sourceRepositoryIdentifier",
+        "sourceRepositoryOwnerURI", "sourceRepositoryOwnerIdentifier", "buildConfigURI",
+        "buildConfigDigest", "buildTrigger", "runInvocationURI",
+        "sourceRepositoryVisibilityAtSigning"}) {
+    SCOPED_TRACE(name);
+    const std::string oid = "1.3.6.1.4.1.57264.1." + std::to_string(number++);
+    const Attestor attestor{.extensions = {{name, "wanted"}}};
+    EXPECT_OUTCOME(MatchExtensions(attestor, {{oid, "ASN1:UTF8:wanted"}}), "accepted");
+    EXPECT_OUTCOME(MatchExtensions(attestor, {{oid, "ASN1:UTF8:other"}}), "mismatch");
+    EXPECT_OUTCOME(MatchExtensions(attestor, {}), "mismatch");
+    EXPECT_FALSE(IdentityMatcher::Create({.extensions = {{name, ""}}}).ok());
+  }
+}
+
 TEST(SignerIdentity, APlainKeyMeetsNoRequirement) {
   EXPECT_OUTCOME(IdentityMatcher::Create({})->Match(nullptr), "accepted");
   EXPECT_OUTCOME(

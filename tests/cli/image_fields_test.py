@@ -116,6 +116,12 @@ class ImageFields(Scenario):
                 {"additionalExtensions": {"githubWorkflowTrigger": "push"}},
                 wrong,
             )
+        self.decides(
+            case,
+            lambda name: cosign(keyless=keyless | {"additionalExtensions": {name: "*"}}, ctlog=logs),
+            "sourceRepositoryURI",
+            "sourceRepositoryUri",
+        )
         for wrong in {"ctLogPubKey": KEY}, {"tsaCertChain": OTHER_ROOT}:
             self.decides(case, lambda fields: cosign(keyless=keyless, ctlog=logs | fields), {}, wrong)
         bundle, other = (attestor_of(name)["cosign"] for name in ("cel-keyless-bundle", "cel-keyless-other-log"))
