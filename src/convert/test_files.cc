@@ -12,11 +12,19 @@
 #include "convert/test_values.h"
 #include "doc/accessors.h"
 #include "doc/literals.h"
+#include "testfile/test_file.h"
 
 namespace portcullis::convert {
 namespace {
 
 using doc::Value;
+
+// Returns the operation that the variables in a field of `owner` set, or null.
+Value OperationIn(const Value& owner, std::string_view field) {
+  const testfile::ValueMap variables = testfile::DecodeVariables(doc::MapAt(owner, field));
+  const auto found = variables.find(kOperationValue);
+  return found == variables.end() ? Value::Null() : found->second;
+}
 
 constexpr std::string_view kNoResult = "none";  // the policy does not match the resource
 
@@ -78,8 +86,7 @@ class TestConverter {
     const Value values = MapWithoutEmptyContainers(
         arena_, {{"globalValues",
                   MapWithoutEmptyContainers(
-                      arena_, {{kOperationValue, doc::FieldAt(MapAt(test_.values, "globalValues"),
-                                                              kOperationValue)}})},
+                      arena_, {{kOperationValue, OperationIn(test_.values, "globalValues")}})},
                  {"namespaceSelector", doc::FieldAt(test_.values, "namespaceSelector")},
                  {"namespaces", Namespaces()},
                  {"subresources", doc::FieldAt(test_.values, "subresources")}});
@@ -127,8 +134,9 @@ class TestConverter {
     for (const Value& policy : doc::Items(test_.values, "policies")) {
       if (policy.StringAt("name") != LastSegment(result.StringAt("policy"))) continue;
       for (const Value& entry : doc::Items(policy, "resources")) {
-        if (entry.StringAt("name") == LastSegment(resource))
-          return MapAt(entry, "values").StringAt(kOperationValue);
+        if (entry.StringAt("name") != LastSegment(resource)) continue;
+        const Value operation = OperationIn(entry, "values");
+        return operation.is_string() ? operation.as_string() : "";
       }
     }
     return result.StringAt("operation");

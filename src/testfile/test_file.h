@@ -116,6 +116,11 @@ struct Values {
                          std::string_view resource) const;
 };
 
+// Decodes a map of variables, such as `globalValues`. A nested `request` becomes dotted keys, such
+// as `request.operation`, so that it changes only those parts of the request. It wins over a dotted
+// key of the same name.
+ValueMap DecodeVariables(const doc::Value& map);
+
 // `object` is the whole document, or the `values` of a Test when `path` is not empty.
 Values DecodeValues(const doc::Value& object, const std::string& path, base::Arena& arena,
                     Problems& problems);

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "testfile/test_file.h"
 
@@ -33,6 +34,22 @@ ValueMap ToMap(const Value& value) {
   return out;
 }
 
+// Sets a dotted key for each value below `value`, whose own key is `key`.
+void SetDottedKeys(const std::string& key, const Value& value, ValueMap& out) {
+  const auto has_quote = [](const doc::MapEntry& entry) {
+    return entry.key.as_string().contains('"');
+  };
+  // A dotted key cannot spell a name that has a quote, so such a map stays one value.
+  if (!value.is_map() || value.size() == 0 || std::ranges::any_of(value.as_map(), has_quote)) {
+    out[key] = value;
+    return;
+  }
+  for (const doc::MapEntry& entry : value.as_map()) {
+    const std::string name(entry.key.as_string());
+    SetDottedKeys(key + "." + (name.contains('.') ? '"' + name + '"' : name), entry.value, out);
+  }
+}
+
 PolicyValues DecodePolicy(const Value& value, const std::string& path, Problems& problems) {
   Fields fields(value, path, problems);
   PolicyValues out;
@@ -41,7 +58,7 @@ PolicyValues DecodePolicy(const Value& value, const std::string& path, Problems&
   for (std::size_t i = 0; i < resources.size(); ++i) {
     Fields resource(resources[i], fields.PathOf("resources", i), problems);
     std::string name = resource.Text("name");
-    out.resources.emplace_back(std::move(name), ToMap(resource.Map("values")));
+    out.resources.emplace_back(std::move(name), DecodeVariables(resource.Map("values")));
     resource.Finish();
   }
   const std::vector<Value> rules = fields.Items("rules");
@@ -49,7 +66,7 @@ PolicyValues DecodePolicy(const Value& value, const std::string& path, Problems&
     Fields rule(rules[i], fields.PathOf("rules", i), problems);
     RuleValues& added = out.rules.emplace_back();
     added.name = rule.Text("name");
-    added.values = ToMap(rule.Map("values"));
+    added.values = DecodeVariables(rule.Map("values"));
     for (const auto& [key, items] : ToMap(rule.Map("foreachValues"))) {
       if (!items.is_list()) continue;
       added.foreach_values[key] = {items.as_list().begin(), items.as_list().end()};
@@ -133,6 +150,18 @@ TypeRef DecodeTypeRef(const Value& value, const std::string& path, Problems& pro
 
 }  // namespace
 
+ValueMap DecodeVariables(const Value& map) {
+  ValueMap out = ToMap(map);
+  const Value request = doc::FieldAt(map, "request");
+  if (!request.is_map()) return out;
+  out.erase("request");
+  for (const auto& [name, value] : ToMap(request)) {
+    const bool is_unset = value.is_null() || (value.is_string() && value.size() == 0);
+    if (name != "operation" || !is_unset) SetDottedKeys("request." + name, value, out);
+  }
+  return out;
+}
+
 const Value* Values::Find(std::string_view key, std::string_view policy,
                           std::string_view resource) const {
   for (const PolicyValues& candidate : policies) {
@@ -152,7 +181,7 @@ Values DecodeValues(const Value& object, const std::string& path, base::Arena& a
   Fields fields(object, path, problems);
   Values out;
   if (path.empty()) DecodeHead(fields, "Values", problems);
-  out.globals = ToMap(fields.Map("globalValues"));
+  out.globals = DecodeVariables(fields.Map("globalValues"));
   const std::vector<Value> policies = fields.Items("policies");
   for (std::size_t i = 0; i < policies.size(); ++i) {
     out.policies.push_back(DecodePolicy(policies[i], fields.PathOf("policies", i), problems));
