@@ -3,11 +3,9 @@
 
 #include "signature/identity.h"
 
-#include <ranges>
 #include <utility>
 
 #include "base/text.h"
-#include "signature/attestor_document.h"
 #include "signature/decode.h"
 
 namespace portcullis::signature {
@@ -91,18 +89,12 @@ std::vector<std::string> AlternativeNames(const X509* certificate) {
 
 }  // namespace
 
-bool IsKnownExtension(std::string_view name) { return ExtensionNumber(name) != 0; }
-
-std::vector<std::string_view> ExtensionNames() {
-  return kExtensionNames | std::views::keys | std::ranges::to<std::vector>();
-}
-
 base::Result<IdentityMatcher> IdentityMatcher::Create(const Attestor& attestor) {
   IdentityMatcher matcher;
   matcher.wildcards_ = attestor.wildcards;
   matcher.extensions_ = attestor.extensions;
   for (const auto& [name, value] : attestor.extensions) {
-    if (!IsKnownExtension(name)) return Invalid("invalid certificate extension key: " + name);
+    if (ExtensionNumber(name) == 0) return Invalid("invalid certificate extension key: " + name);
     // An empty value would accept every certificate that lacks the extension.
     if (value.empty() && ExtensionNumber(name) > kIssuer)
       return Invalid("the certificate extension " + name + " needs a value");
