@@ -145,7 +145,7 @@ class TestConverter {
   // Records what a new policy actually returned. One name can match several resources, and if their
   // results differ, "" is recorded.
   void NoteActual(const testfile::Row& row) {
-    const std::string_view result = row.reason == "Excluded" ? kNoResult : row.actual;
+    const std::string_view result = row.is_excluded ? kNoResult : row.actual;
     std::string& known = actual_.try_emplace(row.path, kNoResult).first->second;
     if (result != kNoResult) known = known == kNoResult || known == result ? result : "";
   }

@@ -356,6 +356,7 @@ class Matcher {
     // Whoever expects `skip` does check something: the row fails once the policy matches.
     row.vacuous = row.ok && row.expected != "skip";
     row.actual = "skip";
+    row.is_excluded = true;
     row.reason = "Excluded";
     row.message = "the policy does not apply to the resource";
     if (!row.ok) row.message += kCorrectTheRule;
@@ -471,6 +472,7 @@ class Matcher {
           marked = true;
         } else if (row.vacuous) {
           row.ok = false;
+          row.is_excluded = true;
           row.reason = "Excluded";
           row.message = text;
           marked = true;

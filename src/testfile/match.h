@@ -121,7 +121,8 @@ struct Row {
   std::string expected;
   std::string actual;  // empty: nothing was found
   bool ok = false;
-  bool vacuous = false;  // passes although nothing was compared
+  bool vacuous = false;      // passes although nothing was compared
+  bool is_excluded = false;  // the policy does not apply to the resource
   std::string reason;
   std::string message;
   std::string path;        // of the expectation: "results[2]"
