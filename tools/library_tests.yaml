@@ -208,7 +208,7 @@ src/cloud:
   e2e: [kms]
 src/registry:
   tests: [ctest/registry_replay, cli/cloud_logins_test, cli/image_rules_test, cli/images_test, cli/keys_test, cli/kyverno_1_20_images_test,
-          cli/registry_protocol_test]
+          cli/image_platforms_test, cli/registry_protocol_test]
   slow: [cli/image_cases_test, cli/server_images_test]
   e2e: [images, kms]
 src/kube:
@@ -275,7 +275,8 @@ src/project/render:
   tests: [extra/baseline_releases_test, extra/helm_values_test, extra/render_cache_test, extra/repository_graph_test]
   slow: [extra/gitops_releases_test]
 src/testfile:
-  tests: [cli/authoring_test, cli/expected_results_test, cli/gaps_test, cli/kyverno_parity_test, cli/manual_test, cli/policy_coverage_test, cli/test_test]
+  tests: [cli/authoring_test, cli/expected_results_test, cli/gaps_test, cli/kyverno_parity_test, cli/manual_test, cli/nested_values_test,
+          cli/policy_coverage_test, cli/test_test]
   slow: [recorded/cases, recorded/public/kyverno-golden/*]
 src/report/exceptions.cc:
   tests: [cli/generated_exceptions_test]
@@ -313,8 +314,8 @@ src/convert/repository:
 src/convert/rules:
   tests: [cli/convert_images_test, cli/trusted_signers_test]
 src/migrate:
-  tests: [cli/advice_test, cli/difference_rows_test, cli/generated_values_test, cli/migrate_check_test]
-  e2e: [beside, migration, migration_commits, migration_helm3, migration_plan, migration_steps]
+  tests: [cli/advice_test, cli/chart_values_test, cli/difference_rows_test, cli/generated_values_test, cli/migrate_check_test]
+  e2e: [beside, migration, migration_commits, migration_helm3, migration_plan, migration_steps, observed]
 src/pipeline:
   tests: [cli/apply_test, cli/documents_test, cli/kyverno_apply_test, cli/mistakes_test, cli/repository_test, cli/silence_test, cli/truthful_output_test]
   slow: [recorded/cases, cli/threads_test]
