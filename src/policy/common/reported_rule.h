@@ -13,8 +13,9 @@ namespace portcullis::policy {
 // Kyverno 1.20. Other outputs leave that result unnamed, because stored baselines identify it so.
 inline std::string_view ReportedRule(const PolicyInfo& policy, std::string_view rule,
                                      Outcome outcome) {
-  const bool validates =
-      policy.type->family == Family::kKyvernoCel && policy.type->verb == Verb::kValidate;
+  // The results of object validation have no kind of policy.
+  const bool validates = policy.type != nullptr && policy.type->family == Family::kKyvernoCel &&
+                         policy.type->verb == Verb::kValidate;
   return validates && rule.empty() && outcome != Outcome::kSkip ? "validation" : rule;
 }
 
