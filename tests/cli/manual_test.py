@@ -14,7 +14,7 @@ import unit
 GUIDE = ROOT / "examples/guide"
 # These need a registry, so they have no kyverno-test.yaml.
 IMAGE_POLICIES = [*GUIDE.glob("signed-images/*.yaml"), GUIDE / "tenant/signed-by-shop.yaml"]
-# The default Service, a property of results, and the match conditions of webhooks.
+# The default Service, a property of results, the match conditions of webhooks, and a mark that exists only in memory.
 NOT_ANNOTATIONS = {
     "portcullis",
     "created-kind",
@@ -22,6 +22,7 @@ NOT_ANNOTATIONS = {
     "forbidden-labels",
     "new-images",
     "not-housekeeping",
+    "stored-failure-policy",
     "not-protected",
     "not-recovery",
     "not-shared",

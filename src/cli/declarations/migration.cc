@@ -107,7 +107,7 @@ void DeclareMigrateObserved(Command& migrate, Parsed& parsed) {
        .statuses = {"the cluster has refused every request that Portcullis would have denied",
                     "there is a difference, an undecided request, or a gap in the logs",
                     "a log or the cluster could not be read"},
-       .examples = {"portcullis migrate observed", "portcullis migrate observed --since 1h",
+       .examples = {"portcullis migrate observed --since 1h",
                     "portcullis migrate observed --log portcullis.log -o json"},
        .common = {"--since", "--log", "--context", "--namespace", "--verbose", "--output"}});
   const FlagGroup flags = command.Group();

@@ -126,9 +126,9 @@ def observed(*words: str) -> Object:
 def settled(since: str, **summary: int) -> Object:
     """The answer, once the logs and Kyverno's Events are written."""
     wanted = {"differences": 0, "undecided": 0, "agreements": 0, "gaps": 0} | summary
-    eventually(lambda: observed(since)["summary"] == wanted or time.sleep(0.5), stage.PATIENCE)
+    has_settled = eventually(lambda: observed(since)["summary"] == wanted or time.sleep(0.5), stage.PATIENCE)
     answer = observed(since)
-    check(f"the summary is {summary}", answer["summary"] == wanted, json.dumps(answer)[:3000])
+    check(f"the summary is {summary}", bool(has_settled) and answer["summary"] == wanted, json.dumps(answer)[:3000])
     return answer
 
 
