@@ -58,7 +58,7 @@ AREAS = [
             Directory(
                 5,
                 "model",
-                "Decodes every policy and exception, lists their CEL expressions, and alone decides each default and [what an empty field means](../docs/classic.md#empty-fields).",
+                "Decodes every policy and exception, lists their CEL expressions, and alone decides the defaults of their switches and [what an empty field means](../docs/classic.md#empty-fields).",
             ),
             Directory(
                 5,

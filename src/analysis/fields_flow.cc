@@ -532,7 +532,8 @@ class RuleReader {
   }
 
   Rule& rule_;
-  std::string place_of_rule_;  // what leads from the `spec` to `tracker_.place`
+  // The place in the `spec` at which `tracker_.place` starts: "rules/" inside a classic rule.
+  std::string place_of_rule_;
   Tracker tracker_;
   std::size_t depth_ = 0;
   int loops_ = 0;

@@ -71,7 +71,8 @@ void ObservedLog::AddRequest(const Value& line, std::int64_t time_seconds) {
                           .new_digest = text("newDigest")};
   // Saved logs can overlap.
   if (!request.uid.empty() && !call_uids_.insert(request.uid).second) return;
-  // Several webhooks can deny one request. Only a creation has a UID that tells it from a retry.
+  // Several webhooks can deny one request, and each logs a line. The lines of a creation can be
+  // merged, because a retry gives the object a new UID. Those of other operations cannot.
   if (request.operation == "CREATE" && request.outcome == "deny" && !request.object_uid.empty()) {
     const auto [known, is_new] = creations_.try_emplace(request.object_uid, requests_.size());
     if (!is_new) {

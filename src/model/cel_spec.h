@@ -11,9 +11,10 @@
 // A binding, a CEL exception and a classic rule's `validate.cel` have some of the same fields, so
 // CelSpec decodes them too.
 //
-// Decoding never fails, because the loaders report what is wrong. A field of the wrong type counts
-// as unset, and an unset doc::Value is null. Each function reads its field when it is called, so a
-// CelSpec costs nothing to make. Results borrow from the document. All functions are pure.
+// Decoding never fails, because the loaders report what is wrong. A switch, text or list of the
+// wrong type counts as unset. A doc::Value is returned as written, and is null if it is unset. Each
+// function reads its field when it is called, so a CelSpec costs nothing to make. Results borrow
+// from the document. All functions are pure.
 
 #include <cstdint>
 #include <span>
@@ -27,8 +28,8 @@ namespace portcullis::model {
 enum class Mode : std::uint8_t {
   kKubernetes,
   kJson,   // any document, without a request
-  kHttp,   // requests that a proxy asks about
-  kEnvoy,  // a proxy's requests in Envoy's form
+  kHttp,   // HTTP requests that a proxy sends for authorization
+  kEnvoy,  // Envoy's authorization requests
 };
 
 // A policy's `matchConstraints` or `targetMatchConstraints`, or a binding's `matchResources`.

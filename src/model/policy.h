@@ -150,11 +150,11 @@ struct Settings {
   bool on_admission = true;
   bool in_background = true;
   bool uses_server_side_apply = false;
-  // These two are defaults for the rules; ask RunsOnExisting() about one rule.
+  // A rule can override `generates_existing` and `mutates_existing`, so ask RunsOnExisting().
   bool generates_existing = false;
   bool mutates_existing = false;
-  // The whole `webhookConfiguration`, which is an empty map if it is not set, and two of its
-  // fields.
+  // `webhook` is the `webhookConfiguration`, or an empty map. `request_conditions` are its
+  // `matchConditions`.
   doc::Value webhook;
   Field request_conditions;
   std::optional<std::int64_t> timeout_seconds;

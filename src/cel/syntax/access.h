@@ -17,11 +17,11 @@
 namespace portcullis::cel {
 
 struct Access {
-  ExprId owner = kNoExpr;               // the `a`
-  std::optional<std::string_view> key;  // set for a name and for a string constant in brackets
-  ExprId index = kNoExpr;               // the `k` in brackets; kNoExpr after a dot
-  bool is_optional = false;             // `a.?b` or `a[?k]`
-  bool is_test = false;                 // `has(a.b)`
+  ExprId owner = kNoExpr;               // the value whose member is read
+  std::optional<std::string_view> key;  // the member's name, unless it is computed
+  ExprId index = kNoExpr;               // the expression in brackets, if there is one
+  bool is_optional = false;             // true for `a.?b` and `a[?k]`
+  bool is_test = false;                 // true for `has(a.b)`
 
   bool is_index() const { return index != kNoExpr; }
   // Returns true for `a[k]`, which fails if the member is absent.

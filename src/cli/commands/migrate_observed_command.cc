@@ -45,7 +45,7 @@ ObservedGroups GroupByPolicy(std::span<const ObservedRequest> requests,
     ++out.totals[static_cast<std::size_t>(fates[i].verdict)];
     for (const std::string& policy : requests[i].policies)
       out.requests[{fates[i], policy}].push_back(&requests[i]);
-    // The write of an invalid policy, for example, is denied by no policy.
+    // Some denials name no policy, such as the refusal to store an invalid policy.
     if (requests[i].policies.empty()) out.requests[{fates[i], ""}].push_back(&requests[i]);
   }
   return out;

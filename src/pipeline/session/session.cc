@@ -72,7 +72,7 @@ void ReportServerWarnings(const input::Document& document,
   std::vector<doc::Path> paths;
   std::vector<std::string> places;  // as the texts write them
   for (const apiserver::Warning& one : texts) {
-    // Each other warning has the form `PATH: what is odd about it`.
+    // A warning that reports no unknown field has the form `PATH: what is odd about it`.
     const std::string place = one.unknown_field.value_or(one.text.substr(0, one.text.find(": ")));
     doc::Path& path = paths.emplace_back();
     auto parsed = doc::ParsePath(place);

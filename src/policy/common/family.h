@@ -68,8 +68,8 @@ enum class LoadMode : std::uint8_t {
 struct LoadReport {
   base::ErrorList errors;             // why the document is not part of the set
   std::vector<std::string> warnings;  // the texts of HTTP warnings
-  std::vector<std::string>
-      unknown_field_warnings;     // those of `warnings` that name an unknown field
+                                      // The items of `warnings` that report an unknown field.
+  std::vector<std::string> unknown_field_warnings;
   std::optional<Status> refusal;  // lives as long as the set, as `stored`
   doc::Value stored;              // the object with the API's defaults, if accepted
   // What the author of a file should know of a document that is accepted, with paths.
