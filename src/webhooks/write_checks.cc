@@ -139,6 +139,7 @@ policy::LoadReport FindingsOfLoad(const policy::SourceDocument& document, policy
   policy::LoadReport out;
   out.errors = std::move(report.errors);
   out.warnings = std::move(report.warnings);
+  out.unknown_field_warnings = std::move(report.unknown_field_warnings);
   out.notes = std::move(report.notes);
   if (report.refusal) out.refusal = policy::CopyStatus(*report.refusal, arena);
   return out;
