@@ -50,6 +50,12 @@ def at_rest(cluster: Cluster, engine: Engine, is_scanned: str) -> list[Json]:
     return items
 
 
+def rule_of(result: Json) -> str:
+    """Returns the rule's name as Kyverno 1.19 writes it. See the difference `unnamed-validation-results`."""
+    rule: str = result.get("rule", "")
+    return "" if (result.get("source"), rule) == ("KyvernoValidatingPolicy", "validation") else rule
+
+
 def answer(reports: list[Json], item: Json) -> Json:
     results = [
         result
@@ -66,7 +72,7 @@ def answer(reports: list[Json], item: Json) -> Json:
     return {
         "outcome": "denied" if bad else "admitted",
         "message": "; ".join(bad),
-        "results": sorted(f"{result['policy']} {result.get('rule', '')} {result['result']}" for result in results),
+        "results": sorted(f"{result['policy']} {rule_of(result)} {result['result']}" for result in results),
     }
 
 
