@@ -128,6 +128,8 @@ bool IsBookkeeping(const ApiResource& resource) {
 }
 
 bool IsSearchedForLabels(const ApiResource& resource) {
+  // Kyverno gives an UpdateRequest the label of the objects that it will generate.
+  if (resource.group == "kyverno.io" && resource.plural == "updaterequests") return false;
   return resource.is_preferred && resource.is_stored && resource.is_deletable &&
          (!IsBookkeeping(resource) || resource.plural == "leases");
 }

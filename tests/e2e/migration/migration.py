@@ -489,6 +489,7 @@ class MigrationFrom120(Migration):
             self.cluster.call("GET", left) and "inventory/team-gap" in comparison,
             comparison,
         )
+        check("but not the work that waits for Kyverno", "UpdateRequest" not in comparison, comparison)
 
     def hand_over(self) -> None:
         check(
@@ -507,9 +508,10 @@ class MigrationFrom120(Migration):
         (self.scripts.folder / "accepted-policies.txt").write_text("ClusterPolicy wanted\n")
         self.run("cut-over.sh")
         check("the accepted policy runs", self.is_awake())
-        self.cluster.call("PATCH", "/api/v1/namespaces/labelled", {"metadata": {"labels": {"new": "again"}}})
+        policy = f"/apis/policies.kyverno.io/v1/generatingpolicies/{material.REVOCABLE}pull"
+        self.cluster.call("PATCH", policy, {"spec": {"evaluation": {"generateExisting": {"enabled": True}}}})
         check(
-            "the next label brings the lost object back",
+            "generateExisting brings the lost object back, as the plan advises",
             eventually(lambda: self.cluster.call("GET", lost), stage.PATIENCE),
         )
         self.roll_back_with_a_backlog()
