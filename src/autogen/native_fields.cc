@@ -54,6 +54,7 @@ constexpr Field kPolicy[] = {{"matchConstraints", kObject, kConstraints},
 
 constexpr Field kReference[] = {{"name", kAny}, {"kind", kAny}};
 constexpr Field kException[] = {{"policyRefs", kObjects, kReference},
+                                {"namespaces", kAny},
                                 {"matchConditions", kObjects, kNamed},
                                 {"validations", kObjects, kValidation},
                                 {"images", kAny},

@@ -31,8 +31,15 @@ bool PolicyReference::Names(const PolicyId& policy) const {
 }
 
 bool Exception::Names(const PolicyId& policy) const {
-  return std::ranges::any_of(references,
+  return IsAmong(policy, policy_namespaces) &&
+         std::ranges::any_of(references,
                              [&](const PolicyReference& one) { return one.Names(policy); });
+}
+
+bool IsAmong(const PolicyId& policy,
+             const std::optional<std::vector<std::string>>& policy_namespaces) {
+  return !policy_namespaces || !policy.kind.starts_with("Namespaced") ||
+         std::ranges::contains(*policy_namespaces, policy.ns.empty() ? "default" : policy.ns);
 }
 
 std::string_view BareName(std::string_view name) {
@@ -46,6 +53,8 @@ Exception DecodeException(const doc::Value& exception) {
   Exception out;
   out.containers = TextIfPresent(annotations, kContainersAnnotation);
   out.namespaces = TextIfPresent(annotations, kNamespacesAnnotation);
+  if (spec.Find("namespaces") != nullptr)
+    out.policy_namespaces = doc::StringsAt(spec, "namespaces");
   out.expires_at = spec.StringAt("expiresAt");
   out.expiry = go::ParseRfc3339(out.expires_at, go::TimeRules::kStrict);
   out.has_time_to_live = doc::MapAt(metadata, "labels").Find(kTtlLabel) != nullptr;

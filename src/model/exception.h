@@ -30,7 +30,7 @@ inline constexpr std::string_view kTtlLabel = "cleanup.kyverno.io/ttl";
 
 struct PolicyId {
   std::string_view kind;
-  std::string_view ns;  // compared only for the namespaced kind `Policy`
+  std::string_view ns;  // compared only for the namespaced kinds
   std::string_view name;
 
   static PolicyId Of(const doc::Value& policy);
@@ -61,9 +61,16 @@ struct Exception {
   std::optional<std::string_view> containers;
   std::optional<std::string_view> namespaces;
 
+  // `spec.namespaces`. If it is set, a namespaced CEL policy must be in one of these namespaces.
+  std::optional<std::vector<std::string>> policy_namespaces;
+
   bool Names(const PolicyId& policy) const;
   bool ends() const { return !expires_at.empty() || has_time_to_live; }
 };
+
+// Returns true unless `policy_namespaces`, as in Exception, keeps an exception from the policy.
+bool IsAmong(const PolicyId& policy,
+             const std::optional<std::vector<std::string>>& policy_namespaces);
 
 // Returns a policy's name, or a reference to it, without a namespace or kContainersPrefix. A
 // reference can name a policy only if this is equal for both, so it serves as the key of an index.

@@ -22512,6 +22512,10 @@ spec:
                       type: string
                     kind:
                       type: string
+              namespaces:
+                type: array
+                items:
+                  type: string
               matchConditions:
                 type: array
                 x-kubernetes-list-type: map
@@ -22597,6 +22601,10 @@ spec:
                       type: string
                     kind:
                       type: string
+              namespaces:
+                type: array
+                items:
+                  type: string
               matchConditions:
                 type: array
                 x-kubernetes-list-type: map
@@ -22682,6 +22690,10 @@ spec:
                       type: string
                     kind:
                       type: string
+              namespaces:
+                type: array
+                items:
+                  type: string
               matchConditions:
                 type: array
                 x-kubernetes-list-type: map

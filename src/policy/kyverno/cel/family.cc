@@ -437,7 +437,10 @@ class KyvernoLoader final : public FamilyLoader {
     if (!ExceptionsNaming(policy.info.name).empty() || !invalid_exceptions_.empty())
       kind.UnshareVariants(policy);
     for (const auto& exception : ExceptionsNaming(policy.info.name)) {
-      if (!exception->RefersTo(policy.info.kind, policy.info.name)) continue;
+      if (!exception->RefersTo(policy.info.kind, policy.info.name) ||
+          !model::IsAmong({policy.info.kind, policy.info.ns, policy.info.name},
+                          exception->policy_namespaces))
+        continue;
       const std::string& tenant = exception->scope.tenant;
       if (!tenant.empty() && !policy.info.ns.empty() && policy.info.ns != tenant) continue;
       // A DeletingPolicy gets the stand-in of a tenant's exception, which has its own warning.

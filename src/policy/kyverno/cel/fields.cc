@@ -52,6 +52,7 @@ constexpr Field kPolicyRef[] = {
 };
 constexpr Field kException[] = {
     {"policyRefs", kObjects, kPolicyRef},
+    {"namespaces", kStrings},
     {"matchConditions", kObjects, kNamedExpression, false, "name"},
     {"images", kStrings},
     {"allowedValues", kStrings},
