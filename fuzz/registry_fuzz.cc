@@ -1,12 +1,15 @@
 // What registries, Pods, pull secrets and cloud token services supply. The parts of an input are an
-// image reference, a header value and a JSON body.
+// image reference, a header value and a JSON body. For a policy bundle, the header stands for the
+// archive or for a file in it, and the body for the config.
 
 #include <cstring>
 
 #include "cloud/credentials.h"
+#include "go/encoding.h"
 #include "json/json.h"
 #include "net/destinations.h"
 #include "parts.h"
+#include "registry/bundle.h"
 #include "registry/docker_config.h"
 #include "registry/protocol.h"
 
@@ -42,8 +45,17 @@ void FuzzCloud(const std::string& host, std::string_view body) {
   }
 }
 
+void FuzzBundle(std::string_view content, std::string_view config) {
+  for (const BundleFile& file : UnpackBundle(go::GzipCompress(content)).value_or({}))
+    PC_CHECK(!file.path.starts_with('/') && !("/" + file.path).contains("/."));
+  base::Arena arena;
+  static_cast<void>(CheckBundleIndex(json::Parse(config, arena).value_or({}),
+                                     {{"a.yaml", std::string(content)}}));
+}
+
 void Fuzz(std::string_view reference, std::string_view header, std::string_view body) {
   static const net::Endpoint kFrom = net::ParseEndpoint("https://registry.test/v2/app").value();
+  FuzzBundle(header, body);
   FuzzLocation(kFrom, header);
   FuzzLocation(kFrom, NextLink(header));
   FuzzLocation(kFrom, ParseChallenge(header).realm);

@@ -8,6 +8,7 @@ import subprocess
 # With their licences. The C++ library is none of them, because it comes with the compiler.
 LINKED = {
     "libabsl-dev": "Apache-2.0",
+    "libarchive-dev": "BSD-2-Clause",
     "libcli11-dev": "BSD-3-Clause",
     "libre2-dev": "BSD-3-Clause",
     "libssl-dev": "Apache-2.0",

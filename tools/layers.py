@@ -136,7 +136,11 @@ AREAS = [
                 "cloud",
                 "Turns a cloud's workload identity into a registry login, and fetches public keys from a KMS.",
             ),
-            Directory(8, "registry", "Fetches images' manifests from registries, and searches for their signatures."),
+            Directory(
+                8,
+                "registry",
+                "Fetches images' manifests and policy bundles from registries, and searches for signatures.",
+            ),
             Directory(
                 11, "kube", "Is the Kubernetes client, with kubeconfig files, discovery, watches and leader election."
             ),

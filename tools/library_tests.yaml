@@ -208,7 +208,7 @@ src/cloud:
   e2e: [kms]
 src/registry:
   tests: [ctest/registry_replay, cli/cloud_logins_test, cli/image_rules_test, cli/images_test, cli/keys_test, cli/kyverno_1_20_images_test,
-          cli/image_platforms_test, cli/registry_protocol_test]
+          cli/bundles_test, cli/image_platforms_test, cli/registry_protocol_test]
   slow: [cli/image_cases_test, cli/server_images_test]
   e2e: [images, kms]
 src/kube:

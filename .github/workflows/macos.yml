@@ -28,7 +28,7 @@ jobs:
         with:
           environment-name: portcullis
           create-args: >-
-            -c conda-forge cxx-compiler cmake=4.4 ninja pkg-config libabseil cli11 libcurl re2 openssl libuv yaml llhttp zlib simde
+            -c conda-forge cxx-compiler cmake=4.4 ninja pkg-config libabseil libarchive cli11 libcurl re2 openssl libuv yaml llhttp zlib simde
             gtest simdjson python=3.15 pyyaml jsonschema pytest
       - name: Build
         env:

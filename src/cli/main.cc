@@ -11,11 +11,13 @@
 #include <vector>
 
 #include <algorithm>
+#include <memory>
 #include "base/progress_counter.h"
 #include "base/read_files.h"
 #include "cli/args/parser.h"
 #include "cli/commands/commands.h"
 #include "cli/declarations/declarations.h"
+#include "input/oci_inputs.h"
 #include "report/findings.h"
 #include "report/output.h"
 #include "schema/version_table.h"
@@ -101,6 +103,22 @@ base::Result<void> FetchGitSources(Args& args, project::GitSources& sources) {
   return {};
 }
 
+// Replaces the URLs of bundles with the directories that hold their files.
+base::Result<void> FetchBundles(Args& args, const std::shared_ptr<project::Bundles>& bundles) {
+  args.bundles = bundles;
+  if (args.run == nullptr || !args.clones) return {};
+  if (args.apply.fix && !args.apply.dry_run && std::ranges::any_of(args.resources, input::IsOciUrl))
+    return base::Error(base::ErrorCode::kInvalid, "--fix cannot write to a bundle");
+  for (std::vector<std::string>* paths : ClonablePathsOf(args)) {
+    for (std::string& path : *paths) {
+      if (!input::IsOciUrl(path)) continue;
+      PC_ASSIGN(path, bundles->Fetch(path));
+    }
+  }
+  for (Args& environment : args.environments) PC_TRY(FetchBundles(environment, bundles));
+  return {};
+}
+
 }  // namespace
 
 int Main(int argc, char** argv) {
@@ -123,8 +141,11 @@ int Main(int argc, char** argv) {
   }
   if (!args.default_namespace.empty()) world::SetDefaultNamespace(args.default_namespace);
   project::GitSources sources(args.git);
-  if (const auto fetched = FetchGitSources(args, sources); !fetched.ok()) {
+  base::Result<void> fetched = FetchGitSources(args, sources);
+  if (fetched.ok()) fetched = FetchBundles(args, std::make_shared<project::Bundles>(args.registry));
+  if (!fetched.ok()) {
     report::PrintLine("error: " + fetched.error().message, stderr);
+    if (!fetched.error().hint.empty()) report::PrintLine("  hint: " + fetched.error().hint, stderr);
     return kExitInput;
   }
   // `| head` ends a run at once, unless a file is to be written, too.

@@ -1,26 +1,32 @@
 #ifndef PORTCULLIS_INPUT_OCI_INPUTS_H_
 #define PORTCULLIS_INPUT_OCI_INPUTS_H_
 
-// Kyverno 1.20 reads policies from bundles in an OCI registry. Portcullis does not, and says what
-// to do instead. Pure functions.
+// Recognises the URL of a policy bundle in an OCI registry, and words the errors for the places
+// where a bundle is not downloaded. Pure functions.
 
+#include <string>
 #include <string_view>
 
 #include "base/error.h"
 
 namespace portcullis::input {
 
-inline constexpr std::string_view kOciAdvice =
-    "pull the bundle first, for example with `kyverno oci pull`, and pass the directory with its "
-    "files";
+inline constexpr std::string_view kOciScheme = "oci://";
 
-inline bool IsOciUrl(std::string_view path) { return path.starts_with("oci://"); }
+inline bool IsOciUrl(std::string_view path) { return path.starts_with(kOciScheme); }
 
+// Returns the error for a URL in a place that takes only local paths.
 inline base::Error OciRefusal(std::string_view url) {
-  base::Error error(base::ErrorCode::kUnsupported, "Portcullis does not read OCI bundles");
+  base::Error error(base::ErrorCode::kUnsupported, "a bundle cannot be read here");
   error.span.file = url;
-  error.hint = kOciAdvice;
+  error.hint = "download it with `kyverno oci pull`, and pass the directory with its files";
   return error;
+}
+
+// Returns the message for a bundle that a file names, in a run without --registry. A file must not
+// decide alone which servers a run contacts.
+inline std::string BundleNeedsRegistry(std::string_view url) {
+  return std::string(url) + " is not downloaded: a bundle that a file names needs --registry";
 }
 
 }  // namespace portcullis::input

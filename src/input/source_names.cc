@@ -1,6 +1,8 @@
 #include "input/source_names.h"
 
 #include <cstddef>
+#include <mutex>
+#include <shared_mutex>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -18,6 +20,11 @@ std::vector<std::pair<std::string, std::string>>& Clones() {
   return clones;
 }
 
+std::shared_mutex& ClonesMutex() {
+  static std::shared_mutex mutex;
+  return mutex;
+}
+
 }  // namespace
 
 std::string RenderedName(std::string_view source, std::string_view release) {
@@ -33,17 +40,23 @@ std::string_view RenderedSource(std::string_view name) {
 }
 
 void NameClone(const std::string& directory, const std::string& url) {
+  const std::lock_guard lock(ClonesMutex());
   Clones().emplace_back(directory, url + "/");
 }
 
-bool HasClones() { return !Clones().empty(); }
+bool HasClones() {
+  const std::shared_lock lock(ClonesMutex());
+  return !Clones().empty();
+}
 
 std::string WithCloneUrls(std::string text) {
+  const std::shared_lock lock(ClonesMutex());
   for (const auto& [directory, url] : Clones()) text = base::ReplaceAll(text, directory, url);
   return text;
 }
 
 std::string LocalPathOf(const std::string& name) {
+  const std::shared_lock lock(ClonesMutex());
   for (const auto& [directory, url] : Clones()) {
     if (name.starts_with(url)) return directory + name.substr(url.size());
   }

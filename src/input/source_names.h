@@ -2,7 +2,7 @@
 #define PORTCULLIS_INPUT_SOURCE_NAMES_H_
 
 // Builds and parses the display names of inputs that are not plain files: rendered charts and
-// kustomizations, and temporary git clones.
+// kustomizations, and the temporary directories of git clones and policy bundles.
 
 #include <string>
 #include <string_view>
@@ -16,7 +16,7 @@ std::string RenderedName(std::string_view source, std::string_view release);
 std::string_view RenderedSource(std::string_view name);
 
 // Makes all later output name the files in `directory` as `URL//PATH`. This affects the whole
-// process, so call it before other threads start.
+// process, and any thread may call it.
 void NameClone(const std::string& directory, const std::string& url);
 bool HasClones();
 // Returns the text with each directory that was passed to NameClone replaced by its URL.

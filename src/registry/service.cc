@@ -202,6 +202,23 @@ net::Task Service::Call(const net::HttpRequest& request, const std::string& lane
           }};
 }
 
+base::Result<std::vector<BundleFile>> Service::Bundle(const ImageName& image,
+                                                      net::Deadline deadline) {
+  Credentials credentials;
+  credentials.providers = options_.providers;
+  credentials.allow_insecure = options_.allow_insecure;
+  std::vector<BundleFile> files;
+  const auto download = [&](net::TaskBudget& budget) {
+    Repository repository(client_, image, credentials, budget);
+    return repository.TryLogins([&]() -> net::TaskResult {
+      PC_ASSIGN(files, DownloadBundle(repository));
+      return std::string();
+    });
+  };
+  PC_TRY(pool_.Run({{}, image.host, download}, deadline));
+  return files;
+}
+
 net::Task Service::Cached(net::Task task, const std::string& key) {
   const std::string root_version = roots_.FileVersion();
   task.key += root_version;

@@ -8,7 +8,9 @@
 #include <cstddef>
 #include <memory>
 #include <string>
+#include <vector>
 
+#include "registry/bundle.h"
 #include "registry/client.h"
 #include "registry/kms_keys.h"
 #include "registry/options.h"
@@ -58,6 +60,9 @@ class Service {
   // status, followed by the body. The error is kResourceLimit if the response exceeds the size or
   // memory limit.
   net::Task Call(const net::HttpRequest& request, const std::string& lane);
+
+  // Downloads a policy bundle on the calling thread, with the logins that the process has.
+  base::Result<std::vector<BundleFile>> Bundle(const ImageName& image, net::Deadline deadline);
 
   struct Kept {
     bool is_refusal;

@@ -226,7 +226,7 @@ class LastException(Repository):
         self.cli("apply p.yaml -r r.yaml -e exceptions", 0, absent="warning")
 
     def test_other_paths_must_lead_to_a_file(self):
-        for words in "p.yaml -e exceptions/e.yaml", "p.yaml -e oci://localhost/e", "p.yaml missing", "exceptions":
+        for words in "p.yaml -e exceptions/e.yaml", "p.yaml -e oci://127.0.0.1:1/e", "p.yaml missing", "exceptions":
             self.cli(f"apply {words} -r r.yaml", 2)
 
     def test_diff_shows_its_deletion(self):

@@ -285,9 +285,9 @@ class Inputs(Suite):
             self.cli("test . --strict", 0)
             self.cli("test . --warnings-as-errors", 1, "deprecated")
 
-    def test_a_bundle_is_refused(self):
+    def test_a_bundle_needs_the_flag_for_registries(self):
         self.suite([HOST_PID], [pod(hostPID=True)], result("fail"), exceptions=["oci://127.0.0.1:1/bundle:1"])
-        self.cli(f"test {self.root}", 2, "pull the bundle first")
+        self.cli(f"test {self.root}", 2, "needs --registry")
 
 
 class Library(Scenario):

@@ -4,7 +4,6 @@ from policy_samples import LABEL, mutating, with_spec
 from scenario import Scenario, obj, pod, validating
 
 APPLY = "apply policies -r pod.yaml"
-BUNDLE = "oci://127.0.0.1:1/bundle:1"
 
 
 class KyvernoFlags(Scenario):
@@ -47,18 +46,8 @@ class KyvernoFlags(Scenario):
             for other in others:
                 self.cli(f"{APPLY} {flag} {other}", 2, flag.split()[0], absent="unknown")
 
-    def test_bundles_are_refused(self):
+    def test_bundles_are_only_read(self):
         self.write("policies/kyverno-bundle.yaml", obj("cli.kyverno.io/v1alpha1", "PolicyBundle", "all"))
-        for command in (
-            f"apply {BUNDLE} -r pod.yaml",
-            f"{APPLY} -e {BUNDLE}",
-            f"{APPLY} -r {BUNDLE}",
-            f"test {BUNDLE}",
-            f"check {BUNDLE}",
-            f"diff {BUNDLE} policies -r pod.yaml",
-            "oci pull",
-            "oci push",
-            "apply policies/kyverno-bundle.yaml -r pod.yaml",
-        ):
-            self.cli(command, 2, "pull the bundle first")
-        self.cli(APPLY, 0, absent="bundle")  # a pulled bundle still has its description
+        for command in "oci pull", "oci push", "apply policies/kyverno-bundle.yaml -r pod.yaml":
+            self.cli(command, 2, "oci:// URL")
+        self.cli(APPLY, 0, absent="bundle")  # the source of a bundle has its description

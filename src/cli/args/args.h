@@ -15,6 +15,7 @@
 #include "controllers/selection.h"
 #include "pipeline/inputs/console.h"
 #include "pipeline/inputs/options.h"
+#include "project/files/bundles.h"
 #include "project/git/git_sources.h"
 #include "registry/options.h"
 
@@ -196,13 +197,15 @@ struct Args : pipeline::Options {
   int (*run)(const Args&) = nullptr;         // null: help or an error was printed
   int status = 0;                            // then
   std::shared_ptr<const Settings> settings;  // what the declarations say of all flags
-  bool clones = true;                        // git URLs among the paths
-  project::GitOptions git;                   // for those
+  bool clones = true;                        // git URLs and bundles among the paths
+  project::GitOptions git;                   // for the git URLs
   std::vector<Args> environments;     // of portcullis.yaml that are to be checked, each whole
   bool ignores_environments = false;  // there are some, but the command line names the manifests
   std::vector<std::string> warnings;  // about flags that do not have the effect that they suggest
   // Maps each git URL among the paths to the local path that has replaced it.
   std::map<std::string, std::string> clones_by_url;
+  // Downloads the bundles of this run. Main sets it.
+  std::shared_ptr<project::Bundles> bundles;
 
   bool detailed_results = false;
   bool report_as_json = false;           // -o report: JSON instead of YAML

@@ -271,8 +271,9 @@ class Reading {
       } else if (named != command_->commands.end()) {
         command_ = &*named;
       } else if (is_first && word == "oci") {
-        return Unknown("Portcullis does not push or pull OCI bundles: " +
-                       std::string(input::kOciAdvice));
+        return Unknown(
+            "Portcullis neither pushes nor pulls bundles; to read one, pass its oci:// URL in "
+            "place of a path");
       } else {
         const std::string near = Suggestion(word, names);
         return Unknown(
@@ -366,6 +367,23 @@ bool ParseWithProject(const std::vector<std::string>& words, const SettingWords&
   return false;
 }
 
+// Returns false, after printing an error, if portcullis.yaml adds a bundle to a run that may not
+// contact registries.
+bool MayFetchBundles(const SettingWords& project, const Args& args) {
+  if (args.registry.enabled) return true;
+  for (const auto& [option, place] : project.options) {
+    const auto url = std::ranges::find_if(option, input::IsOciUrl);
+    if (url == option.end()) continue;
+    base::Error error = place;
+    error.message = place.path + ": " + input::BundleNeedsRegistry(*url);
+    error.hint = "if this command has no such flag, pass the URL as an argument";
+    report::PrintText(
+        report::DiagnosticText(report::Printable({input::Severity::kError, error}), false), stderr);
+    return false;
+  }
+  return true;
+}
+
 // Returns the value of DiffArgs::given_paths for a command that has been parsed.
 std::map<std::string, std::vector<std::string>> GivenPathsOfThisRun(const Command& command,
                                                                     const Settings& settings) {
@@ -404,6 +422,7 @@ Args ParseWords(const std::vector<std::string>& words, bool verbose, Declare dec
     Parsed whole = given.parsed;
     if (!added.own.words.empty() && !ParseWithProject(words, added.own, added.file, declare, whole))
       return false;
+    if (!MayFetchBundles(added.own, whole.args)) return false;
     if (added.kubernetes != 0) {
       whole.args.kubernetes = added.kubernetes;
       whole.args.diff.beyond_search.push_back(schema::KubernetesName(added.kubernetes));

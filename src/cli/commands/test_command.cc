@@ -16,7 +16,6 @@
 #include "cli/commands/commands.h"
 #include "cli/commands/test_inputs.h"
 #include "cli/output/result_outputs.h"
-#include "input/oci_inputs.h"
 #include "input/source_names.h"
 #include "pipeline/inputs/diagnostics.h"
 #include "pipeline/inputs/ordered_work.h"
@@ -139,8 +138,7 @@ class TestRun {
       FindBelow(path, 0);
     } else if (fs::exists(status)) {
       AddFile(path);
-    } else if (input::IsOciUrl(path)) {
-      sink_.Error(input::OciRefusal(path));
+
     } else {
       Fail(path, base::ErrorCode::kNotFound, "no such file or directory");
     }

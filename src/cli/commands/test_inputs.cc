@@ -63,6 +63,7 @@ TestInputs::TestInputs(const testfile::TestFile& test,
       document_(document),
       folder_(std::move(folder)),
       sink_(sink),
+      bundles_(args.registry.enabled ? args.bundles.get() : nullptr),
       lists_all_exceptions_(args.lists_all_exceptions),
       is_strict_(args.strict),
       now_ns_(test.now_ns.value_or(RunTime(args))),
@@ -97,9 +98,7 @@ std::vector<std::string> TestInputs::PathsOf(const std::vector<std::string>& fil
 void TestInputs::Load() {
   world::Builder& builder = inputs_.builder();
   builder.SetFolder(folder_.empty() ? "." : folder_);
-  std::vector<std::string> policies = test_.policies;
-  policies.insert(policies.end(), test_.exceptions.begin(), test_.exceptions.end());
-  inputs_.AddPolicies(PathsOf(policies));
+  LoadPolicies();
   LoadClusterResources();
   inputs_.AddObjects(PathsOf(test_.param_resources));
   targets_ = inputs_.Read(PathsOf(test_.target_resources));
@@ -127,6 +126,28 @@ void TestInputs::Load() {
   }
   snapshot_ = inputs_.Build();
   CollectFacts();
+}
+
+void TestInputs::LoadPolicies() {
+  std::vector<std::string> paths;
+  testfile::Problems problems;
+  for (const auto& [field, files] :
+       {std::pair{"policies", &test_.policies}, std::pair{"exceptions", &test_.exceptions}}) {
+    for (const std::string& file : *files) {
+      if (!input::IsOciUrl(file)) {
+        paths.push_back(PathOf(file));
+      } else if (bundles_ == nullptr) {
+        problems.Error(base::ErrorCode::kForbidden, input::BundleNeedsRegistry(file), field);
+      } else if (const base::Result<std::string> fetched = bundles_->Fetch(file); fetched.ok()) {
+        paths.push_back(*fetched);
+      } else {
+        problems.errors.push_back(fetched.error());
+        problems.errors.back().path = field;
+      }
+    }
+  }
+  document_.Report(problems, sink_);
+  inputs_.AddPolicies(paths);
 }
 
 // What Kyverno's CEL libraries may look up.

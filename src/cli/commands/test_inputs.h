@@ -65,6 +65,7 @@ class TestInputs final : public testfile::ExpectedObjects {
   engine::RequestFacts UserFacts() const;
   std::string PathOf(const std::string& file) const;
   std::vector<std::string> PathsOf(const std::vector<std::string>& files) const;
+  void LoadPolicies();
   void LoadContext();
   void LoadClusterResources();
   void LoadResources();
@@ -85,6 +86,7 @@ class TestInputs final : public testfile::ExpectedObjects {
   const pipeline::TestSource::Document& document_;
   std::string folder_;
   DiagnosticSink& sink_;
+  project::Bundles* bundles_;  // null without --registry
   bool lists_all_exceptions_;
   bool is_strict_;
   base::Arena arena_;    // values of all evaluations: the rows refer to them

@@ -69,6 +69,7 @@ void DeclareCheck(Command& program, Parsed& parsed) {
             kReportFileHelp);
   command.outputs = OutputUse::kReportFiles;
   AddSearch(command, args);
+  AddRegistryAccess(command.Group(kRegistryGroup), args.registry);
   AddConfig(command, parsed, ConfigUse::kPolicySets);
   command.finish = [&] {
     if (args.policies.empty()) {

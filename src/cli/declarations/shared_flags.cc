@@ -161,16 +161,20 @@ void AddPodSecurity(Command& command, Args& args, std::string_view more) {
       .From(Origin::kRevisionInSearch);
 }
 
-void AddRegistry(Command& command, registry::Options& options) {
-  const FlagGroup flags = command.Group(kRegistryGroup);
+void AddRegistryAccess(FlagGroup flags, registry::Options& options) {
   flags.Add("--registry", &options.enabled, "contact image registries");
   flags.Add("--registry-hosts HOST...", &options.hosts,
-            "the only hosts that image verification may contact (default: "
+            "the only hosts that may be contacted for images and bundles (default: "
             "$PORTCULLIS_REGISTRY_HOSTS, or any)");
   flags.Add("--registry-ca FILE...", &options.ca_files, "PEM files with additional CAs");
   flags.Add("--allow-insecure-registry", &options.allow_insecure, "fall back to plain HTTP");
   flags.Add("--registry-providers NAME...", &options.providers, "cloud identities to log in with")
       .OneOf({"default", "amazon", "azure", "github", "google"});
+}
+
+void AddRegistry(Command& command, registry::Options& options) {
+  const FlagGroup flags = command.Group(kRegistryGroup);
+  AddRegistryAccess(flags, options);
   flags.Add("--image-pull-secrets NAME...", &options.pull_secrets,
             "pull secrets for all policies, as [NAMESPACE/]NAME");
   flags.Add("--secret-namespace NAMESPACE", &options.secret_namespace,

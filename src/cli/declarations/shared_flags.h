@@ -59,6 +59,8 @@ void AddNow(FlagGroup group, Args& args, const std::string& purpose = "time seen
 void AddShowSecrets(FlagGroup group, Args& args);
 void AddThreads(FlagGroup group, Args& args);
 void AddPodSecurity(Command& command, Args& args, std::string_view more = {});
+// Adds the flags that say which registries may be reached, and how. AddRegistry includes them.
+void AddRegistryAccess(FlagGroup flags, registry::Options& options);
 void AddRegistry(Command& command, registry::Options& options);
 void AddGit(Command& command, Args& args);
 // Adds the flags that say which files of a directory are skipped or rendered. It also calls AddGit.

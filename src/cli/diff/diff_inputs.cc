@@ -70,9 +70,13 @@ base::Result<project::SearchOptions> SearchInCheckout(project::SearchOptions sea
 
 // Replaces each Git URL in `paths` with the clone that this run has already made, and fails for any
 // other URL. An old portcullis.yaml must not be able to choose a server to which this run sends its
-// credentials.
-base::Result<void> ReuseClones(std::vector<std::string>& paths, const Args& current) {
+// credentials. Bundles are downloaded, because a registry gets only its own login, and the parser
+// has already required --registry for them.
+base::Result<void> LocateUrls(std::vector<std::string>& paths, const Args& current) {
   for (std::string& path : paths) {
+    if (input::IsOciUrl(path)) {
+      PC_ASSIGN(path, current.bundles->Fetch(path));
+    }
     if (!project::IsGitUrl(path)) continue;
     const auto clone = current.clones_by_url.find(path);
     if (clone == current.clones_by_url.end()) {
@@ -154,7 +158,7 @@ bool DiffInputs::ReadEnvironments(const Args& args) {
 
 base::Result<void> DiffInputs::LocateFiles(const Args& args) {
   for (Args& side : before_) {
-    for (std::vector<std::string>* paths : ClonablePathsOf(side)) PC_TRY(ReuseClones(*paths, args));
+    for (std::vector<std::string>* paths : ClonablePathsOf(side)) PC_TRY(LocateUrls(*paths, args));
     if (!args.diff.old_resources.empty()) side.resources = args.diff.old_resources;
   }
   for (std::vector<Args>* sides : {&before_, &after_}) {
@@ -176,8 +180,7 @@ base::Result<const project::Checkout*> DiffInputs::CheckoutOf(const std::string&
 base::Result<void> DiffInputs::ResolveRevisionPaths(std::vector<std::string>& paths) {
   for (std::string& path : paths) {
     const std::size_t colon = path.find(':');
-    // An OCI URL is refused when it is read.
-    if (colon == std::string::npos || input::IsOciUrl(path) || project::Exists(path) ||
+    if (colon == std::string::npos || project::Exists(path) ||
         (since_ != nullptr && project::Exists(since_->PathOf(path).value_or(""))))
       continue;
     PC_ASSIGN(const project::Checkout* checkout, CheckoutOf(path.substr(0, colon)));

@@ -9,6 +9,7 @@
 #include "doc/fields.h"
 #include "doc/path.h"
 #include "input/document_stream.h"
+#include "input/oci_inputs.h"
 #include "project/config/schema_locations.h"
 #include "project/files/search.h"
 #include "project/git/git_sources.h"
@@ -191,7 +192,7 @@ class ConfigReader {
   }
 
   std::string PathOf(std::string_view path) const {
-    if (IsGitUrl(path) || IsSchemaUrl(path)) return std::string(path);
+    if (IsGitUrl(path) || input::IsOciUrl(path) || IsSchemaUrl(path)) return std::string(path);
     const fs::path out = (fs::path(out_.folder) / path).lexically_normal();
     // A name that begins with a dash would be an option, and `-` standard input.
     return out.string().starts_with('-') ? "./" + out.string() : out.string();

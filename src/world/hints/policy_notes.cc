@@ -8,7 +8,6 @@
 #include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/path.h"
-#include "input/oci_inputs.h"
 #include "json/json.h"
 #include "model/cel_spec.h"
 #include "policy/common/kinds.h"
@@ -354,8 +353,8 @@ base::Error NotEvaluated(const input::Document& document) {
   const std::string version(document.api_version);
   base::Error error(base::ErrorCode::kUnsupported, "", "kind");
   if (DescribesOciBundle(document)) {
-    error.message = "a PolicyBundle describes an OCI bundle, which Portcullis does not read";
-    error.hint = input::kOciAdvice;
+    error.message = "a PolicyBundle only describes a bundle, and has no policies";
+    error.hint = "pass the directory of this file, or the bundle's oci:// URL";
     return error;
   }
   const std::string missing = "no matches for kind \"" + kind + "\" in version \"" + version + "\"";
