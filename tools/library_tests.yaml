@@ -139,7 +139,8 @@ src/policy/kyverno:
   slow: [cli/laws_test, recorded/public/kyverno-golden/*, cli/every_command_test]
   e2e: [differential, exceptions, kyverno, real_controllers]
 src/policy/kyverno/cel:
-  tests: [cli/custom_workloads_test, cli/mutation_inputs_test, cli/safe_debugging_test, cli/safe_deletions_test]
+  tests: [cli/custom_workloads_test, cli/exception_namespaces_test, cli/mutation_inputs_test, cli/payload_mutation_test,
+          cli/safe_debugging_test, cli/safe_deletions_test]
 src/policy/kyverno/common:
   tests: [cli/safe_deletions_test, cli/safe_kinds_test, cli/safe_mutations_test, cli/safe_validations_test]
 src/policy/kyverno/classic/*:

@@ -184,7 +184,12 @@ class Run {
     if (is_existing_) WithdrawSparedChanges(request_, first_row, verdict_);
   }
 
-  // All there is to do for a document that is no object of the API.
+  void MutateDocument() {
+    for (const PolicySet::Member& member : set_.families())
+      member.set->MutateDocument(context_, verdict_);
+  }
+
+  // All there is to do for a document that is no object of the API, once it is mutated.
   void ValidateDocument(policy::DocumentForm form) {
     mutated_ = request_.object;
     for (const PolicySet::Member& member : set_.families()) {
@@ -558,6 +563,7 @@ Answer EvaluateDocument(const Snapshot& snapshot, policy::DocumentForm form,
   match::AdmissionRequest request;
   request.object = document;
   Run run(snapshot, request, options, arena);
+  if (form == policy::DocumentForm::kAny && options.part != Part::kValidation) run.MutateDocument();
   run.ValidateDocument(form);
   return run.Finish();
 }

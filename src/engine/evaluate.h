@@ -154,7 +154,7 @@ Answer Evaluate(const Snapshot& snapshot, const match::AdmissionRequest& request
 
 // The same for a document that is no object of the API, such as a Terraform plan or the request
 // that a proxy asks about: only policies about documents of this form are evaluated, and their rows
-// are the answer.
+// are the answer. A JSON payload is mutated first, unless `options.part` is kValidation.
 Answer EvaluateDocument(const Snapshot& snapshot, policy::DocumentForm form,
                         const doc::Value& document, const Options& options, base::Arena& arena);
 

@@ -468,6 +468,7 @@ base::Result<ManifestResult> EvaluateManifest(const Snapshot& snapshot, const Va
   }
   if (options.purpose != policy::Purpose::kReport) return out;
   Options document;
+  document.part = Part::kValidation;  // Only rules for its kind may change a manifest.
   document.providers = options.providers;
   document.only = options.only;
   document.first_validation = options.first_validation;

@@ -63,6 +63,11 @@ struct ManifestResult {
   bool changed = false;
 };
 
+// Returns the result for a payload, given the answer of EvaluateDocument.
+inline ManifestResult PayloadResult(const Answer& answer) {
+  return {answer, answer.object, answer.mutated};
+}
+
 struct ManifestOptions {
   RequestFacts facts;
   // kAdmission: what an API server would answer to the request, and no more.

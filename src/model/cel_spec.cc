@@ -143,6 +143,10 @@ Mode ModeOf(const Value& document) {
   if (constexpr std::string_view kPrefix = "Namespaced"; kind.starts_with(kPrefix))
     kind.remove_prefix(kPrefix.size());
   if (kind == "ValidatingPolicy" || kind == "ImageValidatingPolicy") return spec.declared_mode();
+  // With resource rules, a MutatingPolicy in JSON mode also mutates the objects that they match.
+  if (kind == "MutatingPolicy" && spec.declared_mode() == Mode::kJson &&
+      spec.constraints().rules().empty())
+    return Mode::kJson;
   // A DeletingPolicy without constraints can match no object of a cluster, only plain documents.
   return kind == "DeletingPolicy" && !spec.constraints() ? Mode::kJson : Mode::kKubernetes;
 }

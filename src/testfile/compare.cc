@@ -147,6 +147,12 @@ std::vector<std::string> Differences(const Value& expected, const Value& actual,
   return CompareObjects(expected, actual, EmptyItems::kDrop, arena);
 }
 
+std::vector<std::string> ExactDifferences(const Value& expected, const Value& actual) {
+  Comparison comparison;
+  comparison.Compare(&expected, &actual, "", 0);
+  return comparison.Take();
+}
+
 std::vector<std::string> DifferencesWithEmptyItems(const Value& expected, const Value& actual,
                                                    base::Arena& arena) {
   return CompareObjects(expected, actual, EmptyItems::kKeep, arena);

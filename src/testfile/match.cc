@@ -417,9 +417,11 @@ class Matcher {
     Row row = NewRow(rule.rule, subject.Key());
     CompareStatus(rule, row);
     if (!rule.message_error.empty()) Note(BrokenMessageNote(subject, rule), "");
-    if (!expectation_.patched_resources.empty() &&
-        !objects_.ComparePatched(expectation_, object, row, notes_) &&
-        !expectation_.fail_on_missing) {
+    const bool has_expected = !expectation_.patched_resources.empty();
+    if (has_expected && subject.payload) {
+      objects_.ComparePayload(expectation_, object, row);
+    } else if (has_expected && !objects_.ComparePatched(expectation_, object, row, notes_) &&
+               !expectation_.fail_on_missing) {
       Note(expectation_.patched_resources + " has no " + subject.kind + " " + subject.name +
                ": the mutated object is not compared",
            ".patchedResources");

@@ -112,7 +112,11 @@ class CaseSelector {
 std::vector<std::string> Differences(const doc::Value& expected, const doc::Value& actual,
                                      base::Arena& arena);
 
-// The same, but an empty list item counts: `ingress: [{}]` differs from `ingress: []`.
+// Works like Differences for a payload, in which empty values and all labels count.
+std::vector<std::string> ExactDifferences(const doc::Value& expected, const doc::Value& actual);
+
+// Works like Differences, but an empty list item counts: `ingress: [{}]` differs from `ingress:
+// []`.
 std::vector<std::string> DifferencesWithEmptyItems(const doc::Value& expected,
                                                    const doc::Value& actual, base::Arena& arena);
 
@@ -141,6 +145,10 @@ class ExpectedObjects {
   virtual base::Result<std::vector<doc::Value>> Read(const std::string& file) = 0;
   // The same for a file that no comparison has needed, so its problems must not fail the run.
   virtual base::Result<std::vector<doc::Value>> ReadQuietly(const std::string& file) {
+    return Read(file);
+  }
+  // Works like Read for a file of payloads, which need no kind.
+  virtual base::Result<std::vector<doc::Value>> ReadPayloads(const std::string& file) {
     return Read(file);
   }
 };

@@ -74,6 +74,20 @@ bool ObjectComparer::ComparePatched(const Expectation& expectation, const Value&
   return true;
 }
 
+void ObjectComparer::ComparePayload(const Expectation& expectation, const Value& payload,
+                                    Row& row) {
+  judged_files_.insert(CleanPath(expectation.patched_resources));
+  const auto read = input_.files.ReadPayloads(expectation.patched_resources);
+  if (!read.ok()) return FailRow(row, "Resource error", read.error().message);
+  if (read->empty())
+    return FailRow(row, "Resource error", expectation.patched_resources + " has no payload");
+  if (std::ranges::any_of(*read, [&](const Value& one) { return doc::DataEqual(one, payload); }))
+    return;
+  FailRow(row, "Resource diff",
+          "The mutated payload is not in " + expectation.patched_resources + "\n" +
+              base::Join(ExactDifferences(read->front(), payload), "\n"));
+}
+
 void ObjectComparer::CompareGenerated(const Expectation& expectation, const Value& object, Row& row,
                                       base::ErrorList& notes) {
   generated_.emplace(IdentityOf(object), object);

@@ -28,6 +28,8 @@ class ObjectComparer {
                       base::ErrorList& notes);
   void CompareGenerated(const Expectation& expectation, const doc::Value& object, Row& row,
                         base::ErrorList& notes);
+  // Fails the row unless `patchedResources` has exactly this payload.
+  void ComparePayload(const Expectation& expectation, const doc::Value& payload, Row& row);
 
   // Adds a note, and under `strict` a failed row, for each object in the expectation's files that
   // no result has produced. Results may share a file, so call it after all comparisons.

@@ -306,33 +306,3 @@ class WithoutEffect(Policies):
         for policy in HOST_PID, SIGNED:
             self.write("p.yaml", policy | {"metadata": {"name": "p", "annotation": {}}})
             self.cli("check p.yaml", 0, "warning", 'did you mean "annotations"')
-
-    def test_a_mutation_of_json_is_an_error(self):
-        self.write("payload.json", '{"a": 1}')
-        self.write(
-            "kyverno-test.yaml",
-            obj(
-                "cli.kyverno.io/v1alpha1",
-                "Test",
-                "t",
-                policies=["p.yaml"],
-                jsonPayload="payload.json",
-                results=[{"policy": "v", "result": "pass"}],
-            ),
-        )
-        validates = with_spec(validating("v", "object.a == 1"), evaluation={"mode": "JSON"})
-        self.write("p.yaml", validates)
-        self.cli("test .", 0)
-        for constraints in POD_RULES, None:
-            self.write(
-                "p.yaml",
-                validates,
-                mutating(
-                    "p",
-                    "[JSONPatch{op: 'add', path: '/a', value: 2}]",
-                    evaluation={"mode": "JSON"},
-                    matchConstraints=constraints,
-                ),
-            )
-            for command in "apply p.yaml --json payload.json", "check p.yaml", "test .":
-                self.cli(command, 2, "JSON mode is not supported")

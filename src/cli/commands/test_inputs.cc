@@ -336,9 +336,9 @@ void TestInputs::EvaluatePayloads(testfile::Evaluated& out) {
       options.rows = true;
       options.places = true;
       options.lists_all_exceptions = lists_all_exceptions_;
-      engine::ManifestResult result;
-      result.answer = engine::EvaluateDocument(*snapshot_, form, document.root, options, arena_);
-      result.object = document.root;
+      const engine::ManifestResult result = engine::PayloadResult(
+          engine::EvaluateDocument(*snapshot_, form, document.root, options, arena_));
+      HideValuesOf(result);
       Subject subject;
       subject.payload = true;
       subject.name = document.file;
@@ -456,6 +456,22 @@ base::Result<std::vector<Value>> TestInputs::Read(const std::string& file) {
 base::Result<std::vector<Value>> TestInputs::ReadQuietly(const std::string& file) {
   input::Diagnostics problems;
   return ReadObjects(file, problems);
+}
+
+base::Result<std::vector<Value>> TestInputs::ReadPayloads(const std::string& file) {
+  const auto [known, is_new] = expected_payloads_.try_emplace(file);
+  input::Payloads& payloads = known->second;
+  if (is_new) {
+    payloads.Read(PathsOf({file}));
+    std::size_t seen = 0;
+    sink_.Take(payloads.diagnostics(), &seen);
+  }
+  std::vector<Value> out;
+  for (const input::Document& document : payloads.documents()) {
+    sink_.HideValuesOf(document.root);
+    out.push_back(document.root);
+  }
+  return out;
 }
 
 base::Result<std::vector<Value>> TestInputs::ReadObjects(const std::string& file,

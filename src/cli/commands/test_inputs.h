@@ -54,6 +54,7 @@ class TestInputs final : public testfile::ExpectedObjects {
 
   base::Result<std::vector<doc::Value>> Read(const std::string& file) override;
   base::Result<std::vector<doc::Value>> ReadQuietly(const std::string& file) override;
+  base::Result<std::vector<doc::Value>> ReadPayloads(const std::string& file) override;
 
  private:
   struct Policy {
@@ -105,6 +106,7 @@ class TestInputs final : public testfile::ExpectedObjects {
   std::vector<std::span<const policy::ResultRow>> rows_;  // of all evaluations
   std::vector<gaps::TestCase> cases_;                     // of the default run
   std::map<std::string, std::vector<doc::Value>> expected_;
+  std::map<std::string, input::Payloads> expected_payloads_;
   std::map<std::string, std::unique_ptr<input::DocumentStream>> expected_streams_;
 };
 

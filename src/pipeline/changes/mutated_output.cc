@@ -314,7 +314,8 @@ base::Result<void> MutatedOutput::Add(std::string_view name, std::string_view su
     if (!path.ends_with('/')) path += '/';
     // What a policy generates is together in its file, once for each object that made it do so.
     const report::ResourceId id = report::IdOf(object);
-    const std::size_t number = suffix == kGeneratedFile ? 1 : ++written_[id.ToString()];
+    const std::size_t number =
+        suffix == kGeneratedFile ? 1 : ++written_[id.ToString() + " " + std::string(name)];
     if (number == 1) {
       path += FileName(name, suffix);
     } else {

@@ -30,7 +30,13 @@ const policy::ResultRow* FailedMutation(std::span<const policy::ResultRow> rows)
 void ChangeWriter::Add(const input::Document& document, const engine::ManifestResult& result,
                        base::Arena& arena) {
   const policy::ResultRow* broken = FailedMutation(result.answer.rows);
-  if (broken != nullptr && options_.apply.fix) {
+  if (session_.is_at_payload()) {
+    if (!options_.apply.fix) return;
+    base::Error refused(base::ErrorCode::kUnsupported, "--fix changes no payload");
+    refused.hint = "write the mutated payloads with -o DIRECTORY";
+    refused.span = document.Locate({});
+    sink_.Error(refused);
+  } else if (broken != nullptr && options_.apply.fix) {
     base::Error refused(base::ErrorCode::kInvalid,
                         "the object was not changed: " + broken->policy->name + " failed");
     refused.span = document.Locate({});

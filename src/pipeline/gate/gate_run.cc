@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <deque>
+#include <filesystem>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -337,7 +338,10 @@ class ApplyRun {
         }
       }
       changes_.Add(document, result, arena_);
-      Told(mutated_.Add(document.name(), kMutatedFile, out.object, &written));
+      const std::string name = session_.is_at_payload()
+                                   ? std::filesystem::path(document.file).stem().string()
+                                   : std::string(document.name());
+      Told(mutated_.Add(name, kMutatedFile, out.object, &written));
     }
     for (const policy::ProducedObject& produced : result.answer.produced) {
       uses_.Note(produced);

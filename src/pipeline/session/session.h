@@ -62,6 +62,9 @@ class Session {
   void EvaluateAll(const Take& take, policy::ExpressionObserver* observer = nullptr,
                    policy::SilenceObserver* silences = nullptr);
 
+  // While `take` runs: returns true if it was given a payload, and not a manifest.
+  bool is_at_payload() const { return payload_form_.has_value(); }
+
   // Before EvaluateAll: makes a scan also try the next Pods of the stored workloads. `observer` is
   // borrowed.
   void WatchNextPods(const NextPodObserver& observer) { next_pod_observer_ = &observer; }

@@ -42,9 +42,8 @@ void Session::EvaluatePayloads(const Take& take, policy::ExpressionObserver* obs
       options.lists_all_exceptions = options_.lists_all_exceptions;
       options.providers = &outlook.From(document);
       options.observer = observer;
-      engine::ManifestResult result;
-      result.answer = engine::EvaluateDocument(*snapshot_, form, document.root, options, arena_);
-      result.object = document.root;
+      const engine::ManifestResult result = engine::PayloadResult(
+          engine::EvaluateDocument(*snapshot_, form, document.root, options, arena_));
       ++resources_;
       if (result.answer.rows.empty()) unread.push_back(UnreadPayload(document, form));
       any_rows_ = any_rows_ || !result.answer.rows.empty();

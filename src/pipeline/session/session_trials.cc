@@ -71,8 +71,8 @@ engine::ManifestResult Session::Try(const input::Document& document, const Trial
     options.providers = &providers;
     options.rows = options.places = true;
     options.first_validation = trial.first_validation;
-    result.answer =
-        engine::EvaluateDocument(*snapshot_, *payload_form_, document.root, options, arena);
+    result = engine::PayloadResult(
+        engine::EvaluateDocument(*snapshot_, *payload_form_, document.root, options, arena));
   } else {
     engine::ManifestOptions options = OptionsFor(nullptr);
     options.providers = &providers;

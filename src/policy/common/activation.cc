@@ -25,7 +25,11 @@ PolicyActivation::PolicyActivation(std::span<const NamedExpression> variables,
     : context_(context), variables_(variables) {
   if (variables.empty()) return;
   states_ = context.arena.AllocateArray<State>(variables.size());
-  for (std::size_t i = 0; i < variables.size(); ++i) states_[i] = State{};
+  ForgetVariables();
+}
+
+void PolicyActivation::ForgetVariables() {
+  for (std::size_t i = 0; i < variables_.size(); ++i) states_[i] = State{};
 }
 
 doc::Value PolicyActivation::Variables(const VariablesType& type) {

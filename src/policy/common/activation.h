@@ -61,6 +61,8 @@ class PolicyActivation : public cel::Activation {
 
   // The value of a variable. False: the policy has none of this name.
   bool Variable(std::string_view name, doc::Value& out);
+  // Makes each variable be computed again when it is next read.
+  void ForgetVariables();
   // The definition of a variable, or null. Of several with one name the last one counts.
   const NamedExpression* FindVariable(std::string_view name) const;
 

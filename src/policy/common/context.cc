@@ -166,6 +166,8 @@ const provider::Lookup& RequestContext::RequestNamespace() {
 void FamilySet::Evaluate(Phase /*phase*/, std::span<const std::uint32_t> /*candidates*/,
                          RequestContext& /*context*/, Verdict& /*verdict*/) const {}
 
+void FamilySet::MutateDocument(RequestContext& /*context*/, Verdict& /*verdict*/) const {}
+
 void FamilySet::ValidateDocument(DocumentForm /*form*/, RequestContext& /*context*/,
                                  Verdict& /*verdict*/) const {}
 

@@ -66,17 +66,15 @@ enum class LoadMode : std::uint8_t {
 
 // What loading one document found. `refusal` is set when the API server would refuse it.
 struct LoadReport {
-  base::ErrorList errors;             // why the document is not part of the set
-  std::vector<std::string> warnings;  // the texts of HTTP warnings
-                                      // The items of `warnings` that report an unknown field.
-  std::vector<std::string> unknown_field_warnings;
-  std::optional<Status> refusal;  // lives as long as the set, as `stored`
-  doc::Value stored;              // the object with the API's defaults, if accepted
+  base::ErrorList errors;                           // why the document is not part of the set
+  std::vector<std::string> warnings;                // the texts of HTTP warnings
+  std::vector<std::string> unknown_field_warnings;  // those of `warnings` about an unknown field
+  std::optional<Status> refusal;                    // lives as long as the set, as `stored`
+  doc::Value stored;  // the object with the API's defaults, if accepted
   // What the author of a file should know of a document that is accepted, with paths.
   struct Note {
     base::Error error;
-    bool is_sure = false;      // it is plain what was meant, and that this is not it
-    bool fails_tests = false;  // an error also in `test`, where sure notes are only warnings
+    bool is_sure = false;  // it is plain what was meant, and that this is not it
   };
   std::vector<Note> notes;
   // Its compiled expressions read objects of the cluster, of kinds that only they know.
@@ -164,6 +162,8 @@ class FamilySet {
   virtual void Evaluate(Phase phase, std::span<const std::uint32_t> candidates,
                         RequestContext& context, Verdict& verdict) const;
 
+  // Changes `context.request.object`, a JSON payload, by the policies that mutate payloads.
+  virtual void MutateDocument(RequestContext& context, Verdict& verdict) const;
   // Evaluates the policies about documents that are no API objects, which no request ever meets, on
   // `context.request.object`. Rows only.
   virtual void ValidateDocument(DocumentForm form, RequestContext& context, Verdict& verdict) const;

@@ -264,7 +264,7 @@ std::vector<base::Error> PolicyNotes(const input::Document& policy) {
 std::string UnmatchedHint(const input::Document& policy, bool has_manifests) {
   const model::Mode mode = model::ModeOf(policy.root);
   const policy::PolicyKind* kind = policy::FindPolicyKind(policy.kind);
-  if (kind != nullptr && kind->validates()) {
+  if (kind != nullptr && (kind->validates() || kind->verb == policy::Verb::kMutate)) {
     if (mode == model::Mode::kJson)
       return "its evaluation mode is JSON: pass documents with --json";
     if (mode == model::Mode::kHttp)

@@ -52,7 +52,6 @@ class DeletingLoader final : public KindLoader {
     policy->cost_limit = kUnlimitedCost;
     const doc::Value spec = SpecOf(object);
     const bool plain = policy->mode == Mode::kJson;
-    policy->mode_name = plain ? "JSON" : "";
     LoadPropagation(spec, *policy, errors);
     if (errors.enough()) return policy;
     Scope scope(cel::KyvernoPolicyKind::kDeleting, *policy);

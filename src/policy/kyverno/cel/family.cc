@@ -257,10 +257,8 @@ class KyvernoLoader final : public FamilyLoader {
     const FieldErrors errors = FindUnsupported(policy, SpecOf(document.value));
     if (errors.empty()) return true;
     if (mode == LoadMode::kStrict) {
-      // A test would validate the unchanged payload, and could pass.
       for (const base::Error& error : errors.list())
-        report.notes.push_back(
-            {.error = error, .is_sure = true, .fails_tests = MutatesJson(policy)});
+        report.notes.push_back({.error = error, .is_sure = true});
       return true;
     }
     report.refusal = RefusalOf(errors, {}, arena);

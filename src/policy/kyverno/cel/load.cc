@@ -50,7 +50,6 @@ void LoadEvaluation(const doc::Value& object, PolicyCommon& policy) {
   policy.admission = spec.on_admission();
   policy.info.background_only = !policy.admission;
   policy.background = spec.in_background();
-  policy.mode_name = spec.mode_name();
   policy.mode = model::ModeOf(object);
 }
 

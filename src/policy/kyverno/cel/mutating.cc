@@ -9,7 +9,6 @@
 #include "model/cel_spec.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/cel/load.h"
-#include "policy/kyverno/cel/unsupported.h"
 #include "policy/kyverno/common/controller_requests.h"
 #include "policy/kyverno/common/produced.h"
 #include "provider/providers.h"
@@ -34,6 +33,8 @@ void LoadMutation(const doc::Value& value, const std::string& path, const Scope&
     if (type.empty()) return errors.Required(Child(path, "patchType"));
     return errors.Unsupported(Child(path, "patchType"), type, {"ApplyConfiguration", "JSONPatch"});
   }
+  if (policy.mode == Mode::kJson && !decoded.is_json_patch)
+    return errors.Unsupported(Child(path, "patchType"), type, {"JSONPatch"});
   Mutation mutation;
   mutation.json_patch = decoded.is_json_patch;
   if (!decoded.has_body) return;
@@ -105,11 +106,7 @@ class MutatingLoader final : public KindLoader {
     policy->deny = false;  // the kind has no validationActions
     if (errors.enough()) return policy;
     const doc::Value spec = SpecOf(object);
-    // With rules it may be a stored policy, which mutates Kubernetes objects whatever its mode is.
-    if (policy->constraints.rules.empty() && MutatesJson(*policy)) {
-      RefuseJsonMutation(errors);
-      return policy;
-    }
+
     const model::CelSpec decoded(spec);
     policy->replace_atomics = decoded.replaces_atomics();
     policy->reinvoke_if_needed = decoded.reinvokes();
@@ -118,7 +115,12 @@ class MutatingLoader final : public KindLoader {
     CompileSections(spec, *policy, errors);
     if (errors.enough()) return policy;
     CheckConditions(spec, *policy, errors);
-    RequireRules(*policy, errors);
+    policy->mutates_payloads = decoded.declared_mode() == Mode::kJson && !policy->targets.present;
+    if (policy->mode == Mode::kKubernetes) {
+      RequireRules(*policy, errors);
+    } else if (policy->targets.present) {
+      errors.Forbidden("spec.targetMatchConstraints", "a payload has no targets");
+    }
     if (!policy->admission && !policy->targets.are_mutated) {
       errors.Forbidden("spec.evaluation", kBothOff);
     }
@@ -177,7 +179,18 @@ Status Denial(const doc::Value& object, const TextList& errors) {
 
 MutatingSet::MutatingSet(PolicyList policies) : KindSet(std::move(policies), Phase::kFollowUp) {
   for (std::uint32_t i = 0; i < policies_.size(); ++i) {
-    has_targets_ = has_targets_ || PolicyAt(policies_, i).targets.present;
+    const MutatingPolicy& policy = PolicyAt(policies_, i);
+    has_targets_ = has_targets_ || policy.targets.present;
+    if (policy.mutates_payloads)
+      payload_policies_.emplace_back(&policy, policy).in_json_mode.mode = Mode::kJson;
+  }
+}
+
+void MutatingSet::MutateDocument(RequestContext& context, Verdict& verdict) const {
+  for (const auto& [original, in_json_mode] : payload_policies_) {
+    context.StartPolicy(original->info);
+    const Evaluation evaluation = EvaluateMutating(in_json_mode, context);
+    if (verdict.want_rows) Tell(*original, evaluation, /*pass=*/0, context, verdict);
   }
 }
 
@@ -190,7 +203,7 @@ bool MutatingSet::Mutate(std::span<const std::uint32_t> candidates, int pass,
   bool has_changed = false;  // also if a later policy undoes it
   for (const std::uint32_t number : candidates) {
     const MutatingPolicy& policy = PolicyAt(policies_, number);
-    if (policy.targets.present) continue;
+    if (policy.targets.present || policy.mode != Mode::kKubernetes) continue;
     // Reports also show background scans, which evaluate policies that are off at admission.
     if (!policy.admission && context.purpose == Purpose::kAdmission) continue;
     if (pass > 0 && !policy.reinvoke_if_needed) continue;

@@ -40,6 +40,7 @@ struct MutatingPolicy final : PolicyCommon {
   bool replace_atomics = false;     // evaluation.useServerSideApply
   bool reinvoke_if_needed = false;  // reinvocationPolicy: IfNeeded
   bool skip_background_requests = true;
+  bool mutates_payloads = false;  // evaluation.mode: JSON, and no targets
   MutationTargets targets;
 };
 
@@ -82,13 +83,22 @@ class MutatingSet final : public KindSet {
   bool Mutate(std::span<const std::uint32_t> candidates, int pass, MutationState* state,
               RequestContext& context, Verdict& verdict) const override;
 
+  void MutateDocument(RequestContext& context, Verdict& verdict) const override;
+
   // Existing objects are changed once the object is stored.
   bool takes_part(Phase phase) const override { return phase == Phase::kFollowUp && has_targets_; }
   void Evaluate(Phase phase, std::span<const std::uint32_t> candidates, RequestContext& context,
                 Verdict& verdict) const override;
 
  private:
+  // A policy that mutates payloads, with a copy of it whose mode is JSON even if it has rules.
+  struct PayloadPolicy {
+    const MutatingPolicy* original;
+    MutatingPolicy in_json_mode;
+  };
+
   bool has_targets_ = false;
+  std::vector<PayloadPolicy> payload_policies_;
 };
 
 }  // namespace portcullis::policy::kyverno

@@ -85,6 +85,13 @@ class MutatingEvaluateRun {
         return false;
       }
       context_.request.object = applied.object;
+      if (policy_.mode != Mode::kJson) continue;
+      if (applied.test_failed) {
+        out_.path = mutation.path;
+        out_.Set(Outcome::kSkip, "", "a test operation of the JSON Patch does not hold");
+        return false;
+      }
+      activation_.ForgetVariables();
     }
     std::string_view error;
     if (!Annotate(policy_, activation_, "\"", out_, error)) {

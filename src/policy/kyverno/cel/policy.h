@@ -47,7 +47,6 @@ struct PolicyCommon {
   bool audit = false;
   std::uint64_t cost_limit = kCostLimit;  // of each expression
   Mode mode = Mode::kKubernetes;
-  std::string mode_name;
   bool admission = true;   // evaluation.admission.enabled
   bool background = true;  // evaluation.background.enabled
   match::MatchResources constraints;

@@ -1,5 +1,5 @@
-// Finds what Portcullis refuses in a CEL policy that compiles: mutation in JSON mode, and a
-// namespaced policy's use of the global context or of another namespace's Secrets.
+// Finds what Portcullis refuses in a CEL policy that compiles: a namespaced policy's use of the
+// global context or of another namespace's Secrets.
 
 #include "policy/kyverno/cel/unsupported.h"
 
@@ -29,19 +29,8 @@ void RefuseForeignSecrets(const doc::Value& owner, const std::string& path, std:
 
 }  // namespace
 
-bool MutatesJson(const PolicyCommon& policy) {
-  return policy.info.type->verb == Verb::kMutate && policy.mode_name == "JSON";
-}
-
-void RefuseJsonMutation(FieldErrors& errors) {
-  errors.Forbidden("spec.evaluation.mode", "a MutatingPolicy in JSON mode is not supported");
-  errors.HelpWithLast(
-      "patch the payload before you pass it, or remove the mode to mutate Kubernetes objects");
-}
-
 FieldErrors FindUnsupported(const PolicyCommon& policy, const doc::Value& spec) {
   FieldErrors errors;
-  if (MutatesJson(policy)) RefuseJsonMutation(errors);
   const std::string& ns = policy.info.ns;
   if (ns.empty()) return errors;
   if (policy.reads_global_context) {

@@ -11,13 +11,8 @@
 
 namespace portcullis::policy::kyverno {
 
-// MutatesJson returns true for a MutatingPolicy with `evaluation.mode: JSON`. RefuseJsonMutation
-// adds the error for such a policy.
-bool MutatesJson(const PolicyCommon& policy);
-void RefuseJsonMutation(FieldErrors& errors);
-
-// Returns errors for a MutatingPolicy in JSON mode, and for a namespaced policy that uses the
-// global context or the Secrets of another namespace.
+// Returns errors for a namespaced policy that uses the global context or the Secrets of another
+// namespace.
 FieldErrors FindUnsupported(const PolicyCommon& policy, const doc::Value& spec);
 
 }  // namespace portcullis::policy::kyverno
