@@ -177,6 +177,9 @@
   fields:
     MatchConstraints: [expression]
     MutatingPolicy: [targetMatchConditions]
+- test: tests/cli/exception_namespaces_test.py
+  fields:
+    PolicyException: [namespaces]
 - test: tests/cli/exception_api_test.py
   fields:
     PolicyException: [validations]
