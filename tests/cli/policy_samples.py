@@ -423,6 +423,10 @@ GIVE_AWAY |= {row: before for row, (before, _) in FOLLOWED_SINCE_1_20.items()}
 GIVE_AWAY["template-namespace"] = [
     with_spec(HOST_PID, autogen={"podControllers": {"controllers": ["rollouts.v1alpha1.argoproj.io"]}})
 ]
+GIVE_AWAY["mutations-run-once"] = [
+    mutating("p", "object.spec.containers.map(c, JSONPatch{op: 'add', path: '/spec/hostname', value: c.name})")
+]
+GIVE_AWAY["exceptions-for-controllers"] = [HOST_PID, cel_exception("has(object.spec.template.spec.hostPID)")]
 GIVE_AWAY["pod-metadata-in-exceptions"] = [
     HOST_PID,
     cel_exception("has(object.metadata.labels)")

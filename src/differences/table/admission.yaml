@@ -174,7 +174,7 @@
   undetected: The command lists your `Ignore` policies, but cannot know whether you will start the server with `--ignore-failures`
 - id: throttled-lookups
   about: Lookups that are throttled or time out
-  peer: In Kyverno, a classic rule goes on with the `default` of its `apiCall`, and a ValidatingPolicy denies the request
+  peer: In Kyverno 1.19, a classic rule goes on with the `default` of its `apiCall`, and a ValidatingPolicy denies the request. Kyverno 1.20 lets the `failurePolicy` decide too
   what: If a policy reads another object and the API server is too busy to answer in time, Portcullis lets the policy's `failurePolicy` decide. It does the same if the answer exceeds one of its own limits, such as its memory for lookups
   reason: Anybody can [put load on the API server](reference/server-guarantees/lookups.md#under-load). If a slow lookup gave its `default` value, a user could overload the API server on purpose to change a policy's verdict
   advice: "Use `failurePolicy: Fail` for policies that nobody may bypass"
@@ -184,7 +184,7 @@
     f.path.endsWith('apiCall/default')))
 - id: long-computed-patterns
   about: A regular expression of more than 64 KiB
-  peer: Kyverno accepts a regular expression of that size
+  peer: Kyverno 1.19 accepts a regular expression of that size, and Kyverno 1.20 reports an error from 16 KiB on
   what: If a policy computes a regular expression of more than 64 KiB, or passes one to a JMESPath function, Portcullis reports an error. The policy's `failurePolicy` then decides
   reason: Compiling such a large expression could take more memory than the container has
   advice: "If a policy takes a regular expression from the object that it checks, give it `failurePolicy: Fail`"
@@ -350,7 +350,7 @@
     blamed && !has(m.request.subresource) && (m.direction != 'admits-more' || rule.type == 'mutate')
 - id: exact-mutations
   about: "A MutatingPolicy with `matchPolicy: Exact`"
-  peer: Kyverno ignores the setting, and mutates requests in all versions
+  peer: Kyverno 1.19 ignores the setting, and mutates requests in all versions. Kyverno 1.20 obeys it
   what: "If a MutatingPolicy has `matchPolicy: Exact`, Portcullis mutates only requests in the API versions that the policy names"
   reason: "That is what `matchPolicy: Exact` asks for"
   advice: "To mutate all versions, remove `matchPolicy: Exact`"
@@ -424,14 +424,14 @@
   request: matched && written
 - id: exempt-objects
   about: Rules that act on an object that is exempt from admission
-  peer: Kyverno ignores the selectors and some filters, such as those by name, so it does run these rules
+  peer: Kyverno 1.19 ignores the selectors and some filters, such as those by name, so it does run these rules. A DeletingPolicy in Kyverno 1.20 spares such objects too
   what: If a resource filter or a selector of the webhooks exempts an object, Portcullis does not run cleanup, mutate-existing or `generateExisting` rules for it
   reason: Exempt objects should not be changed
   advice: Narrow the filter or selector if the rule should reach the object
   directions: [other-object]
 - id: webhooks-list
   about: A list under the key `webhooks` in Kyverno's ConfigMap
-  peer: Kyverno 1.19 ignores a list there, so the selectors exempt nothing
+  peer: Kyverno 1.19 and 1.20 ignore a list there, so the selectors exempt nothing
   what: The key `webhooks` in Kyverno's ConfigMap holds selectors that exempt namespaces and objects from all policies. If its value is a list, Portcullis uses the selectors of the first item, as older versions of Kyverno did
   reason: Your cluster may rely on those selectors to exempt its system namespaces
   advice: If the selectors should not exempt anything, remove the list from the ConfigMap

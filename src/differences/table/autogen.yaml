@@ -13,7 +13,7 @@
       answer: "texts stay"
 - id: autogen-workload-metadata
   about: "`metadata.name`, `uid` or `ownerReferences` in a CEL policy for Pods"
-  peer: Kyverno looks for these fields in the Pod template, so the policy ends in an error
+  peer: Kyverno looks for these fields in the Pod template, so the policy ends in an error. Version 1.20 has corrected that only for `name`
   what: If a CEL policy for Pods reads `metadata.name`, `uid` or `ownerReferences`, and the object is a Deployment or another Pod controller, Portcullis uses the controller's own values
   reason: A Pod template has no name, UID or owners
   directions: [admits-more, denies-more, other-object, other-message, kyverno-fails]
@@ -103,7 +103,7 @@
   request: m.request.object.kind in ['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet', 'Job', 'CronJob']
 - id: autogen-exceptions
   about: "`object.spec` in an exception for a CEL policy"
-  peer: In Kyverno, `object.spec` is always the controller's own spec
+  peer: In Kyverno 1.19, `object.spec` is always the controller's own spec. For a ValidatingPolicy in Kyverno 1.20, it is always that of the Pod template
   what: When an exception for a CEL policy is tested on a Deployment or another Pod controller, Portcullis takes `object.spec` to mean the spec of the Pod template. But if the exception's condition also reads `object.kind` or `object.spec.template`, Portcullis assumes that you wrote the condition for controllers. `object.spec` then means the controller's own spec
   reason: An exception that you write for Pods should also cover the Deployment that creates them
   advice: If you mean the controller's own spec, test `object.kind` in the exception's condition
@@ -205,7 +205,7 @@
     m.request.object.kind in ['Pod', 'Job'] && m.kyverno.outcome == 'invalid' && rule.fields.exists(f, f.item && f.path.contains('patchStrategicMerge/')))
 - id: native-translation
   about: A [generated native policy](native-policies.md#generate-one-from-a-kyverno-policy), or `autogen --target native`
-  peer: The native policy that Kyverno generates drops those settings, and exempts an object if any one condition of the exception holds
+  peer: "The native policy that Kyverno generates has `failurePolicy: Fail`, and exempts an object if any one condition of the exception holds. For a classic policy, it also drops the other settings"
   what: When Portcullis [generates a native policy](native-policies.md#generate-one-from-a-kyverno-policy) from yours, the native policy keeps your `failurePolicy`, selectors, resource names and operations. It exempts an object only if all conditions of a PolicyException hold
   reason: The generated policy should decide as your policy does in the webhook
   advice: Compare the output of `portcullis autogen --target native` with the policy that Kyverno has generated

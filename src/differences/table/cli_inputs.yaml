@@ -64,14 +64,14 @@
   directions: [other-message]
 - id: mutation-order-offline
   about: Classic `mutate` rules beside MutatingPolicies
-  peer: Kyverno's CLI runs the classic rules first
+  peer: The CLI of Kyverno 1.19 runs the classic rules first
   what: "`portcullis apply` runs MutatingPolicies first, while `portcullis test` keeps the order of Kyverno's CLI"
   reason: In a cluster, MutatingPolicies run first
   advice: Use `apply` to see what a cluster would store
   directions: [other-object]
 - id: targets-offline
   about: A MutatingPolicy with targets
-  peer: Kyverno's CLI also changes the object that triggers the policy
+  peer: The CLI of Kyverno 1.19 also changes the object that triggers the policy
   what: If a MutatingPolicy has targets, Portcullis changes only those
   reason: In a cluster, Kyverno also changes only the targets
   advice: Update any test that expects a changed trigger
@@ -84,7 +84,7 @@
       answer: " object "
 - id: subresources-offline
   about: Subresources in a Values file
-  peer: Kyverno's CLI gives no result for a MutatingPolicy that matches such a subresource
+  peer: The CLI of Kyverno 1.19 gives no result for a MutatingPolicy that matches such a subresource
   what: A test's Values file can declare subresources, such as `pods/status`. Portcullis uses that declaration for every kind of policy
   reason: In a cluster, Kyverno does apply a MutatingPolicy to subresources
   advice: Add the expected results to your tests
@@ -106,7 +106,7 @@
   scope: offline
 - id: unmatched-image-policies
   about: An image policy that does not match the object
-  peer: Kyverno's CLI contacts the registry first, so it can fail although the policy does not apply
+  peer: The CLI of Kyverno 1.19 can contact the registry first, and then fail although the policy does not apply
   what: If an image policy does not match an object, Portcullis skips the policy without contacting a registry
   reason: In a cluster, Kyverno skips such a policy too
   directions: [admits-more]
@@ -147,7 +147,7 @@
   directions: [other-message]
 - id: expected-failures
   about: A test that expects an effect of a rule that does not apply
-  peer: In the CLI of Kyverno 1.19, such a case passes
+  peer: In Kyverno's CLI, such a case can pass. Version 1.20 still passes it if a selector leaves the resource out
   what: If a test expects `fail`, `warn` or `error`, and the rule does not apply to the resource, the case fails in Portcullis. So does a case that expects `pass` with a patched or generated object, if the rule applies to none of its resources
   reason: The test would go on passing after the rule was switched off or renamed
   advice: Correct the rule's name or what it matches, or expect `skip`

@@ -1,6 +1,6 @@
 - id: new-objects
   about: A lookup of the object that is being created
-  peer: Kyverno's CLI finds it, so a count of objects is one higher there
+  peer: In the CLI of Kyverno 1.19, a classic rule finds it, so a count of objects is one higher there
   what: When Portcullis checks a manifest as a CREATE request, a policy that looks up other objects does not find that manifest itself
   reason: In a cluster, an object does not exist yet while its creation is being checked
   advice: Update any test that counts the new object
@@ -22,7 +22,7 @@
   scope: offline
 - id: post-offline
   about: "`resource.Post` in an offline run"
-  peer: Kyverno's CLI crashes
+  peer: Kyverno's CLI ends in an internal error
   what: Portcullis reports an error if a policy calls `resource.Post` in a run without a cluster
   reason: Nothing can be created offline
   directions: [other-message]

@@ -1,6 +1,6 @@
 - id: built-in-objects
   about: A rule that generates the ServiceAccount `default` or the ConfigMap `kube-root-ca.crt`
-  peer: Kyverno overwrites the object
+  peer: A classic rule in Kyverno overwrites the object
   what: Kubernetes creates the ServiceAccount `default` and the ConfigMap `kube-root-ca.crt` in each new Namespace. If a rule generates one of them, Portcullis leaves the existing object unchanged and reports an error
   reason: Portcullis never overwrites an object that the rule did not make
   advice: Use a mutate rule instead
@@ -46,7 +46,7 @@
     : 'secrets' in rule.products && rule.fields.exists(f, f.key in ['clone', 'cloneList'] && f.value != {}))
 - id: missing-sources
   about: A generate rule whose source or variable is missing
-  peer: Kyverno's CLI reports a pass, and prints an empty object
+  peer: For a classic rule, the CLI of Kyverno 1.19 reports a pass, and prints an empty object
   what: Portcullis reports an error if the source or a variable of a generate rule is missing
   reason: Nothing was generated
   advice: Add the source to the inputs of your test
@@ -299,7 +299,7 @@
   request: m.?change.orValue('') == 'kept' && m.request.role == 'policy' && m.request.operation == 'DELETE'
 - id: restored-again
   about: The object of a synchronized GeneratingPolicy is deleted a second time
-  peer: After the second deletion, Kyverno waits until the trigger or the policy changes
+  peer: After the second deletion, Kyverno 1.19 sometimes waits until the trigger or the policy changes
   what: Portcullis restores the object of a synchronized GeneratingPolicy each time that somebody deletes it
   reason: Kyverno loses track of an object that it has restored
   directions: [other-object, kyverno-fails]
@@ -313,6 +313,7 @@
   peer: Kyverno deletes the generated objects at any update of the trigger
   what: If a synchronized GeneratingPolicy matches only CREATE, Portcullis keeps its objects in step when their trigger is updated
   reason: An unrelated edit should delete nothing
+  advice: Kyverno may already have deleted the objects of some triggers. To get them back, enable `generateExisting` after the cut-over
   directions: [other-object]
   policy: >-
     rule.type == 'generate' && rule.family == 'cel' && rule.operations == ['CREATE'] && rule.generation.synchronize
@@ -343,7 +344,7 @@
     f.path.startsWith(has(rule.spec.targetMatchConstraints) ? 'targetMatchConstraints/' : 'matchConstraints/'))
 - id: undone-updates
   about: The trigger of a synchronized GeneratingPolicy is updated
-  peer: Kyverno sometimes takes its own update for an edit by a user, and undoes it
+  peer: Kyverno 1.19 sometimes takes its own update for an edit by a user, and undoes it
   what: When the trigger of a synchronized GeneratingPolicy is updated, Portcullis updates the generated objects
   reason: Kyverno's behaviour is a race
   directions: [other-object, kyverno-fails]

@@ -1,6 +1,6 @@
 - id: more-images-verified
   about: Image volumes, and images that an update leaves unchanged
-  peer: Kyverno ignores image volumes, and trusts an annotation that says that an image was verified
+  peer: Kyverno ignores image volumes before 1.20.1, and trusts an annotation that says that an image was verified
   what: Portcullis also [verifies](images.md#admission) image volumes, and unchanged images on most updates
   reason: Users can write that annotation themselves
   advice: Sign the images of your image volumes, and keep the signatures of running images
@@ -54,7 +54,7 @@
   directions: [denies-more]
 - id: outages
   about: "A registry or service is unavailable under `failurePolicy: Ignore`"
-  peer: Kyverno usually denies the request, because it cannot find the image's digest or because a CEL policy ends in an error
+  peer: Kyverno 1.19 usually denies the request, because it cannot find the image's digest or because a CEL policy ends in an error
   what: "If a policy has `failurePolicy: Ignore` and a registry or service that it needs is down, Portcullis admits the request. If the Pod also has images from registries that are up, those must still pass verification"
   reason: The `failurePolicy` is how you say [what should happen during an outage](images.md#registry-outages)
   advice: "Use `failurePolicy: Fail` if an outage must block unverified images"

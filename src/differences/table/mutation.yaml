@@ -224,7 +224,7 @@
       answer: ["fail (", "pass ("]
 - id: reinvoked-patches
   about: "A MutatingPolicy with `reinvocationPolicy: IfNeeded` whose patch removes, moves or inserts"
-  peer: Kyverno ignores `reinvocationPolicy`, and runs the policy once
+  peer: Kyverno ignores `reinvocationPolicy`. Version 1.19 runs the policy once, and 1.20 runs it again whenever the API server calls its webhook a second time
   what: "If a MutatingPolicy has `reinvocationPolicy: IfNeeded`, Portcullis runs it a second time after a later change to the object. A JSON Patch that inserts, moves or removes something may then do so twice, or fail"
   reason: Kubernetes gives `reinvocationPolicy` the same meaning in a MutatingAdmissionPolicy
   advice: Remove `reinvocationPolicy`, or make the policy check first whether the object still needs the patch
@@ -236,7 +236,7 @@
   request: matched && !said.contains('Unable to remove')
 - id: reinvoked-mutations
   about: "A MutatingPolicy with `reinvocationPolicy: IfNeeded`"
-  peer: Kyverno ignores `reinvocationPolicy`, and runs the policy once
+  peer: Kyverno ignores `reinvocationPolicy`. Version 1.19 runs the policy once, and 1.20 runs it again whenever the API server calls its webhook a second time
   what: "If a MutatingPolicy has `reinvocationPolicy: IfNeeded`, Portcullis runs it a second time when another policy or webhook has changed the object after it"
   reason: A second run is what `IfNeeded` asks for
   advice: Remove `reinvocationPolicy` to run the policy once
@@ -245,7 +245,7 @@
   request: matched && rules.exists(r, r.writes.exists(w, rule.reads.exists(x, x.path == w.path || x.whole && w.path.startsWith(x.path + '/'))))
 - id: duplicate-items
   about: An ApplyConfiguration with two items of one name
-  peer: Kyverno writes an invalid object, which the API server rejects
+  peer: Kyverno usually reports an error too. In some cases version 1.19 writes an invalid object, which the API server rejects
   what: If an ApplyConfiguration has two list items with the same name, Portcullis reports an error in the policy
   reason: Both deny the request, but the error names the cause
   advice: Remove one of the items
@@ -329,7 +329,7 @@
     m.request.object.?spec == m.request.oldObject.?spec
 - id: replicasets-keep-templates
   about: A mutation of the template of a Deployment's ReplicaSet
-  peer: Kyverno changes the template, so the Deployment creates ReplicaSets without end
+  peer: Kyverno changes the template, so the Deployment creates ReplicaSets without end, unless its `resourceFilters` exempt ReplicaSets, which they do by default in its chart
   what: Portcullis does not change the Pod template of a ReplicaSet that the Deployment controller sends
   reason: A Deployment recognises its ReplicaSet by that template
   advice: Match Pods or Deployments instead

@@ -133,3 +133,24 @@
   policy: >-
     rule.calls.exists(c, c in ['image.getmetadata', 'getimagedata']) ||
     rule.family == 'classic' && rule.fields.exists(f, f.key == 'imageRegistry')
+- id: mutations-run-once
+  about: A MutatingPolicy for containers, and a later webhook that adds one
+  what: "Portcullis runs a MutatingPolicy once, unless it has `reinvocationPolicy: IfNeeded`. So the policy does not mutate a sidecar that a later webhook adds"
+  peer: Kyverno 1.19 also runs it once. Kyverno 1.20 runs every MutatingPolicy again after a later webhook has changed the object
+  reason: The default of `reinvocationPolicy` is `Never`, and a JSON Patch that runs twice can add an item twice
+  advice: "If you come from Kyverno 1.20, and the policy must cover such sidecars, set `reinvocationPolicy: IfNeeded`"
+  directions: [other-object]
+  policy: >-
+    rule.family == 'cel' && rule.type == 'mutate' && rule.spec.?reinvocationPolicy.orValue('') != 'IfNeeded' &&
+    rule.reads.exists(r, r.path.matches('^object/spec/(containers|initContainers)'))
+- id: exceptions-for-controllers
+  about: An exception that reads the spec of a Deployment or another Pod controller
+  what: If an exception for a policy about Pods reads `object.spec`, and also `object.kind` or `object.spec.template`, Portcullis evaluates it as written. So `has(object.spec.template.spec.hostPID)` can exempt a Deployment
+  peer: Kyverno 1.19 does so too. For a ValidatingPolicy, Kyverno 1.20 puts the path of the Pod template into the condition once more, so the condition is false or ends in an error
+  reason: The exception's author has already written the condition for controllers
+  advice: If you come from Kyverno 1.20, check that you still want this exception, because it may have exempted no controller there
+  directions: [admits-more]
+  policy: >-
+    rule.type == 'exception' && rule.family == 'cel' && rule.reads.exists(r, r.path == 'object/spec') &&
+    rule.reads.exists(r, r.path in ['object/kind', 'object/spec/template', 'object/spec/jobTemplate']) &&
+    related.exists(r, r.controllers && r.kind.endsWith('ValidatingPolicy') && r.subject in rule.exempts)
