@@ -153,10 +153,30 @@ def relabel(is_admitted: bool, path: str, **labels: str | None) -> None:
     send(is_admitted, "PATCH", path, {"metadata": {"labels": labels}})
 
 
-def test_creations() -> None:
-    since, count = begin(), arguments.denials
+def send_denied_creations(count: int) -> None:
     with concurrent.futures.ThreadPoolExecutor(4) as pool:
         list(pool.map(lambda number: send(False, "POST", MAPS, config_map(f"both-{number}")), range(count)))
+
+
+def test_a_burst() -> None:
+    """Kyverno drops Events in a burst, so some of its denials stay undecided."""
+    since, count = begin(), arguments.burst
+    send_denied_creations(count)
+    for number in range(5):
+        send(True, "POST", MAPS, config_map(f"exempt-{number}"))
+    cluster.require("the last line", lambda: observed(since)["summary"]["differences"] >= 5)
+    start = time.monotonic()
+    answer = observed(since)
+    summary = answer["summary"]
+    print(f"{count + 5} denials took {time.monotonic() - start:.1f} s: {summary}")
+    wanted = [f"CREATE ConfigMap exempt-{number}" for number in range(5)]
+    check("exactly the differences are listed", listed(answer, "differences") == wanted, summary)
+    check("each other denial is counted", summary["agreements"] + summary["undecided"] == count, summary)
+
+
+def test_creations() -> None:
+    since, count = begin(), 100
+    send_denied_creations(count)
     check("agreements alone are an all-clear", settled(since, agreements=count)["status"] == 0)
     for number in range(5):
         send(True, "POST", MAPS, config_map(f"exempt-{number}"))
@@ -167,9 +187,7 @@ def test_creations() -> None:
     )
     policies = {group["policy"] for verdict in ("differences", "agreements") for group in answer[verdict]}
     check("by the policy that denies, and not the one that audits", policies == {GUARD}, policies)
-    start = time.monotonic()
     text = migrate_observed(since).stdout
-    print(f"{count + 5} denials took {time.monotonic() - start:.1f} s\n{text}")
     check("the text has the examples", all(f"ConfigMap stream/exempt-{n} at " in text for n in range(5)), text)
     check("and the counts", f"{GUARD}: 5 requests" in text and f"{GUARD}: {count} requests" in text, text)
 
@@ -391,7 +409,7 @@ def test_lost_logs() -> None:
 
 parser = argparse.ArgumentParser(description=__doc__)
 Kyverno.add_arguments(parser, material.STAND_IN)
-parser.add_argument("--denials", type=int, default=100, help="how many creations both engines deny")
+parser.add_argument("--burst", type=int, metavar="N", help="only time the command after so many denials by both")
 arguments = parser.parse_args()
 kyverno = Kyverno.of(arguments)
 installation.isolate()
@@ -403,7 +421,7 @@ with installation.whole_cluster(node_count=1, kyverno=kyverno) as cluster, kubel
         refusal,
     )
     set_up()
-    for test in (
+    tests = (
         test_creations,
         test_retried_creations,
         test_pods_that_have_gone,
@@ -414,6 +432,7 @@ with installation.whole_cluster(node_count=1, kyverno=kyverno) as cluster, kubel
         test_saved_logs,
         test_a_user_who_may_not_list,
         test_lost_logs,
-    ):
+    )
+    for test in [test_a_burst] if arguments.burst else tests:
         stage.run_test(test.__name__, test)
 stage.finish()
