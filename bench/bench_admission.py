@@ -57,6 +57,11 @@ MIXES = {
     "one mutation": ("other-mpol/add-labels",),
     "validations": VALIDATIONS,
     "validations and mutations": VALIDATIONS + MUTATIONS,
+    # Kyverno 1.20 runs only CEL policies.
+    "CEL validations and mutations": (
+        "pod-security-vpol/*/*",
+        *(pattern for pattern in VALIDATIONS + MUTATIONS if "pol/" in pattern),
+    ),
 }
 SECURITY = {
     "runAsNonRoot": True,
@@ -95,8 +100,10 @@ def from_library(library: pathlib.Path, patterns: tuple[str, ...]) -> list[Objec
     found = []
     for folder in sorted(folder for pattern in patterns for folder in library.glob(pattern) if folder.is_dir()):
         for policy in yaml.safe_load_all((folder / f"{folder.name}.yaml").read_text()):
-            if "baseline" in folder.parts:
+            if "baseline" in folder.parts and policy["kind"] == "ClusterPolicy":
                 policy["spec"]["validationFailureAction"] = "Enforce"
+            elif "baseline" in folder.parts:
+                policy["spec"]["validationActions"] = ["Deny"]
             found.append(policy)
     return found
 

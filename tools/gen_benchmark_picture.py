@@ -34,7 +34,6 @@ text { font: 14px Helvetica, Arial, sans-serif; fill: #1f2328 }
 .axis { stroke: #59636e }
 .portcullis { fill: #0f766e }
 .kyverno { fill: #818b98 }
-.range { opacity: 0.45 }
 @media (prefers-color-scheme: dark) {
   text { fill: #f0f6fc }
   .note { fill: #aab2bd }
@@ -47,11 +46,8 @@ text { font: 14px Helvetica, Arial, sans-serif; fill: #1f2328 }
 
 @dataclasses.dataclass(frozen=True)
 class Figure:
-    """One measurement, or the range of several."""
-
     text: str
-    low: float
-    high: float
+    value: float
 
 
 @dataclasses.dataclass(frozen=True)
@@ -71,12 +67,12 @@ def only_match(pattern: str, text: str) -> str:
 
 
 def read_figure(cell: str, unit: str) -> Figure:
-    """Reads `3.7 to 4.3` or the start of `0.22 s, 17 MiB`. The page writes a ratio without its unit, ×."""
+    """Reads `3.7` or the start of `0.22 s, 17 MiB`. The page writes a ratio without its unit, ×."""
     suffix = "" if unit == "×" else f" {unit}"
-    found = re.fullmatch(rf"(({NUMBER})(?: to ({NUMBER}))?){suffix}(?:, .*)?", cell)
+    found = re.fullmatch(rf"({NUMBER}){suffix}(?:, .*)?", cell)
     if not found:
         sys.exit(f"{PAGE}: `{cell}` is not a figure in {unit}")
-    return Figure(found[1] + (suffix or unit), float(found[2]), float(found[3] or found[2]))
+    return Figure(found[1] + (suffix or unit), float(found[1]))
 
 
 def read_comparisons(page: str) -> list[Comparison]:
@@ -87,7 +83,7 @@ def read_comparisons(page: str) -> list[Comparison]:
 
     namespaces = "10,000 namespaces, with 10,000 Roles and 30,000 RoleBindings"
     return [
-        compare("CPU time of the CLI", "1,000 manifests and 10 ClusterPolicies", "s", "ClusterPolicy | 1,000"),
+        compare("CPU time of the CLI", "1,000 manifests and 10 ValidatingPolicies", "s", "ValidatingPolicy | 1,000"),
         compare("CPU time per request*", "28 library policies", "×", "20 validations and 8 mutations"),
         compare("CPU time per request*", "one policy that adds a label", "×", "One mutation that adds a label"),
         compare("Memory of the webhook", "10,000 namespaces and their RBAC objects", "MiB", namespaces),
@@ -101,10 +97,8 @@ def draw_comparison(comparison: Comparison, top: int, scale: float) -> list[str]
         y = top + 21 + row * BAR_PITCH
         bar = f'x="{AXIS}" y="{y}" height="{BAR_HEIGHT}"'
         shapes.append(f'<text x="{MARGIN}" y="{y + 12}">{engine}</text>')
-        shapes.append(f'<rect class="{engine.lower()}" {bar} width="{figure.low * scale:.1f}"/>')
-        if figure.high != figure.low:
-            shapes.append(f'<rect class="{engine.lower()} range" {bar} width="{figure.high * scale:.1f}"/>')
-        shapes.append(f'<text x="{AXIS + figure.high * scale + 6:.1f}" y="{y + 12}">{figure.text}</text>')
+        shapes.append(f'<rect class="{engine.lower()}" {bar} width="{figure.value * scale:.1f}"/>')
+        shapes.append(f'<text x="{AXIS + figure.value * scale + 6:.1f}" y="{y + 12}">{figure.text}</text>')
     shapes.append(f'<path class="axis" d="M{AXIS - 0.5} {top + 19}v{2 * BAR_PITCH}"/>')
     return shapes
 
@@ -124,10 +118,10 @@ def draw(comparisons: list[Comparison], version: str) -> str:
     y = MARGIN
     for comparison in comparisons:
         same_unit = [other for other in comparisons if other.unit == comparison.unit]
-        largest = max(figure.high for other in same_unit for figure in other.figures.values())
+        largest = max(figure.value for other in same_unit for figure in other.figures.values())
         shapes += draw_comparison(comparison, y, LONGEST_BAR / largest)
         y += COMPARISON_PITCH
-    legend = f"Compared with Kyverno {version}. Less is better. Faint ends show ranges."
+    legend = f"Compared with Kyverno {version}. Less is better."
     for note in (legend, f"* {FOOTNOTE}"):
         shapes.append(f'<text class="note" x="{MARGIN}" y="{y + 10}">{html.escape(note)}</text>')
         y += LINE_PITCH
@@ -148,7 +142,7 @@ def draw(comparisons: list[Comparison], version: str) -> str:
 def main() -> int:
     page = (ROOT / PAGE).read_text()
     comparisons = read_comparisons(page)
-    version = only_match(r"Kyverno (\d+\.\d+\.\d+)", page)
+    version = " and ".join(sorted(set(re.findall(r"Kyverno (\d+\.\d+)\.\d+", page))))
     image = f"![{describe(comparisons, version)}]({PICTURE})"
     readme, count = re.subn(rf"!\[[^]]*\]\({re.escape(PICTURE)}\)", image, (ROOT / "README.md").read_text())
     if count == 0:

@@ -8,6 +8,7 @@ import sys
 import time
 from collections.abc import Callable
 
+from large.cost import cpu_seconds
 from large.harness import SceneError, wait
 from large.objects import Json
 from large.site import Site
@@ -20,17 +21,22 @@ READS = ("get", "list")
 
 
 class Traffic:
-    """Counts the engine's calls from now on. Watches add bytes, but no calls."""
+    """Counts the engine's calls and CPU time from now on. Watches add bytes, but no calls."""
 
     def __init__(self, site: Site) -> None:
         self.site, self.requests, self.bytes = site, site.requests(), site.proxy.bytes.copy()
+        self.cpu = self.engine_cpu()
+
+    def engine_cpu(self) -> float:
+        return sum(cpu_seconds(replica.pid) for replica in self.site.replicas)
 
     def describe(self, tenants: int) -> str:
         requests, sent = self.site.requests() - self.requests, self.site.proxy.bytes.copy() - self.bytes
         reads = sum(count for label, count in requests.items() if label.split()[0] in READS)
         most = ", ".join(f"{count / tenants:.1f} {label}" for label, count in requests.most_common(12))
         return (
-            f"for each tenant {requests.total() / tenants:.1f} calls, of which {reads / tenants:.1f} read, "
+            f"for each tenant {(self.engine_cpu() - self.cpu) / tenants * 1000:.1f} ms of CPU time, "
+            f"{requests.total() / tenants:.1f} calls, of which {reads / tenants:.1f} read, "
             f"and {sent.total() / tenants / 1000:.0f} kB [{most}]"
         )
 

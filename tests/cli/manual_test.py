@@ -125,7 +125,7 @@ class BenchmarkPicture(unit.Case):
         return self.call(sys.executable, self.TOOL, *flags, status=status)
 
     def bars(self):
-        """For each label, such as `3.7 to 4.3×`, the rectangles that stand between it and the name of its engine."""
+        """For each label, such as `3.7×`, the rectangles that stand between it and the name of its engine."""
         found, rectangles = {}, []
         for shape in ElementTree.parse(self.directory / self.PICTURE).getroot():
             if shape.tag.endswith("rect") and shape.get("class") != "background":
@@ -151,7 +151,10 @@ class BenchmarkPicture(unit.Case):
 
     def test_a_missing_row_or_another_unit_is_an_error(self):
         page = (ROOT / self.PAGE).read_text()
-        for old, new, error in (("| ClusterPolicy |", "| Policy |", "expected one"), (" s,", " ms,", "not a figure")):
+        for old, new, error in (
+            ("| ValidatingPolicy |", "| Policy |", "expected one"),
+            (" s,", " ms,", "not a figure"),
+        ):
             self.write(self.PAGE, page.replace(old, new))
             self.assertIn(error, self.tool(status=1))
 
