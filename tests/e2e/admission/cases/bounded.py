@@ -151,13 +151,15 @@ def test_objects_that_grow(site):
         "condition": deny([parsed], "AnyNotIn", ["a"]),
         "written": deny(written, "NotEquals", "a"),
     }
+    # The ordinary requests wait behind the others, which takes long on a busy machine.
+    patient = {"webhookConfiguration": {"timeoutSeconds": 30}}
     site.enact(
-        classic("patch", match={"names": ["patch"]}, spec=IGNORE, mutate=patch),
+        classic("patch", match={"names": ["patch"]}, spec=IGNORE | patient, mutate=patch),
         *(
-            classic(name, one, match={"names": [name]}, spec={} if name == "written" else IGNORE)
+            classic(name, one, match={"names": [name]}, spec=patient if name == "written" else IGNORE | patient)
             for name, one in checks.items()
         ),
-        validating("quick", NOT_BAD),
+        validating("quick", NOT_BAD, **patient),
     )
     names = ["patch", *checks] * 8
     with concurrent.futures.ThreadPoolExecutor(len(names)) as pool:
