@@ -138,7 +138,6 @@ class TestRun {
       FindBelow(path, 0);
     } else if (fs::exists(status)) {
       AddFile(path);
-
     } else {
       Fail(path, base::ErrorCode::kNotFound, "no such file or directory");
     }
