@@ -152,9 +152,9 @@ struct Answer {
 Answer Evaluate(const Snapshot& snapshot, const match::AdmissionRequest& request,
                 const Options& options, base::Arena& arena);
 
-// The same for a document that is no object of the API, such as a Terraform plan or the request
-// that a proxy asks about: only policies about documents of this form are evaluated, and their rows
-// are the answer. A JSON payload is mutated first, unless `options.part` is kValidation.
+// Evaluates a payload, which is a document that is not a Kubernetes object, such as a Terraform
+// plan or an HTTP request. Only the policies for that `form` run, and their results are in the
+// answer's rows. A JSON payload is mutated first, unless `options.part` is kValidation.
 Answer EvaluateDocument(const Snapshot& snapshot, policy::DocumentForm form,
                         const doc::Value& document, const Options& options, base::Arena& arena);
 

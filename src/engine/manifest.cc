@@ -468,7 +468,8 @@ base::Result<ManifestResult> EvaluateManifest(const Snapshot& snapshot, const Va
   }
   if (options.purpose != policy::Purpose::kReport) return out;
   Options document;
-  document.part = Part::kValidation;  // Only rules for its kind may change a manifest.
+  // Policies in JSON mode validate a manifest too, but must not mutate it as a payload.
+  document.part = Part::kValidation;
   document.providers = options.providers;
   document.only = options.only;
   document.first_validation = options.first_validation;

@@ -15,7 +15,7 @@ inline constexpr std::string_view kOciScheme = "oci://";
 
 inline bool IsOciUrl(std::string_view path) { return path.starts_with(kOciScheme); }
 
-// Returns the error for a URL in a place that takes only local paths.
+// Returns the error for a bundle's URL that was given where only local paths are read.
 inline base::Error OciRefusal(std::string_view url) {
   base::Error error(base::ErrorCode::kUnsupported, "a bundle cannot be read here");
   error.span.file = url;

@@ -68,7 +68,8 @@ struct Exception {
   bool ends() const { return !expires_at.empty() || has_time_to_live; }
 };
 
-// Returns true unless `policy_namespaces`, as in Exception, keeps an exception from the policy.
+// Returns true if an exception's `spec.namespaces` allows it to apply to the policy. That is always
+// so if the field is unset, or if the policy is cluster-wide.
 bool IsAmong(const PolicyId& policy,
              const std::optional<std::vector<std::string>>& policy_namespaces);
 

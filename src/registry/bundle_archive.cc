@@ -1,4 +1,5 @@
-// Unpacks the content layer of a policy bundle in memory. The limits are those of the format.
+// Unpacks the content layer of a policy bundle in memory. Kyverno's specification of bundles sets
+// the limits on size and entries.
 
 #include <archive.h>
 #include <archive_entry.h>
@@ -50,7 +51,7 @@ base::Result<std::string> PathInBundle(std::string_view written) {
   return path;
 }
 
-// Reads the entry at which `reader` stands.
+// Returns the content of the archive's current entry, which must be a YAML file.
 base::Result<std::string> ReadBundleFile(archive* reader, archive_entry* entry,
                                          const std::string& path) {
   if (archive_entry_filetype(entry) != AE_IFREG || archive_entry_hardlink(entry) != nullptr)
@@ -81,12 +82,13 @@ base::Result<std::vector<BundleFile>> UnpackBundle(std::string_view layer) {
     return DamagedArchive(reader.get());
   std::vector<BundleFile> files;
   std::set<std::string> paths;
-  std::size_t bytes = 0;  // A sparse file is larger than its place in the archive.
+  // The sizes are summed, because a sparse file is larger than its place in the archive.
+  std::size_t bytes = 0;
   for (std::size_t count = 1;; ++count) {
     archive_entry* entry = nullptr;
     const int status = archive_read_next_header(reader.get(), &entry);
     if (status == ARCHIVE_EOF) return files;
-    // The library warns of each name that is not ASCII, and keeps its bytes.
+    // libarchive warns of each name that is not ASCII, and keeps its bytes.
     if ((status != ARCHIVE_OK && status != ARCHIVE_WARN) ||
         archive_entry_pathname(entry) == nullptr)
       return DamagedArchive(reader.get());

@@ -61,7 +61,8 @@ class Service {
   // memory limit.
   net::Task Call(const net::HttpRequest& request, const std::string& lane);
 
-  // Downloads a policy bundle on the calling thread, with the logins that the process has.
+  // Downloads a policy bundle on the calling thread, logging in as for an image without pull
+  // secrets.
   base::Result<std::vector<BundleFile>> Bundle(const ImageName& image, net::Deadline deadline);
 
   struct Kept {

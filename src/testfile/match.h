@@ -115,8 +115,8 @@ std::vector<std::string> Differences(const doc::Value& expected, const doc::Valu
 // Works like Differences for a payload, in which empty values and all labels count.
 std::vector<std::string> ExactDifferences(const doc::Value& expected, const doc::Value& actual);
 
-// Works like Differences, but an empty list item counts: `ingress: [{}]` differs from `ingress:
-// []`.
+// Works like Differences, but an empty list item counts. For example, `ingress: [{}]` differs from
+// `ingress: []`.
 std::vector<std::string> DifferencesWithEmptyItems(const doc::Value& expected,
                                                    const doc::Value& actual, base::Arena& arena);
 

@@ -87,7 +87,8 @@ class TestInputs final : public testfile::ExpectedObjects {
   const pipeline::TestSource::Document& document_;
   std::string folder_;
   DiagnosticSink& sink_;
-  project::Bundles* bundles_;  // null without --registry
+  // Downloads the bundles that the test names. It is null if the run lacks --registry.
+  project::Bundles* bundles_;
   bool lists_all_exceptions_;
   bool is_strict_;
   base::Arena arena_;    // values of all evaluations: the rows refer to them

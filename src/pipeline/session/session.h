@@ -62,7 +62,8 @@ class Session {
   void EvaluateAll(const Take& take, policy::ExpressionObserver* observer = nullptr,
                    policy::SilenceObserver* silences = nullptr);
 
-  // While `take` runs: returns true if it was given a payload, and not a manifest.
+  // Returns true if the current document is a payload, and not a manifest. Call it only from the
+  // callback of EvaluateAll.
   bool is_at_payload() const { return payload_form_.has_value(); }
 
   // Before EvaluateAll: makes a scan also try the next Pods of the stored workloads. `observer` is

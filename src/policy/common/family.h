@@ -162,7 +162,7 @@ class FamilySet {
   virtual void Evaluate(Phase phase, std::span<const std::uint32_t> candidates,
                         RequestContext& context, Verdict& verdict) const;
 
-  // Changes `context.request.object`, a JSON payload, by the policies that mutate payloads.
+  // Applies the MutatingPolicies in JSON mode to the payload in `context.request.object`.
   virtual void MutateDocument(RequestContext& context, Verdict& verdict) const;
   // Evaluates the policies about documents that are no API objects, which no request ever meets, on
   // `context.request.object`. Rows only.

@@ -82,7 +82,7 @@ struct PolicyException {
   std::vector<std::string> images;
   std::vector<std::string> allowed_values;
   std::vector<std::pair<std::string, std::string>> properties;
-  // The only namespaces whose namespaced policies the exception applies to, if it names any.
+  // If `spec.namespaces` is set, the exception skips the namespaced policies of other namespaces.
   std::optional<std::vector<std::string>> policy_namespaces;
   bool report_pass = false;                   // reportResult: pass
   std::string evaluation_mode;                // empty: any

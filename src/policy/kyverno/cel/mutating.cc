@@ -106,7 +106,6 @@ class MutatingLoader final : public KindLoader {
     policy->deny = false;  // the kind has no validationActions
     if (errors.enough()) return policy;
     const doc::Value spec = SpecOf(object);
-
     const model::CelSpec decoded(spec);
     policy->replace_atomics = decoded.replaces_atomics();
     policy->reinvoke_if_needed = decoded.reinvokes();

@@ -40,7 +40,8 @@ struct MutatingPolicy final : PolicyCommon {
   bool replace_atomics = false;     // evaluation.useServerSideApply
   bool reinvoke_if_needed = false;  // reinvocationPolicy: IfNeeded
   bool skip_background_requests = true;
-  bool mutates_payloads = false;  // evaluation.mode: JSON, and no targets
+  // True if the policy has `evaluation.mode: JSON` and no targets.
+  bool mutates_payloads = false;
   MutationTargets targets;
 };
 
@@ -91,7 +92,8 @@ class MutatingSet final : public KindSet {
                 Verdict& verdict) const override;
 
  private:
-  // A policy that mutates payloads, with a copy of it whose mode is JSON even if it has rules.
+  // A policy with resource rules has the mode kKubernetes, even if it also mutates payloads. So
+  // payloads are evaluated with a copy in the mode kJson, and the results name the original.
   struct PayloadPolicy {
     const MutatingPolicy* original;
     MutatingPolicy in_json_mode;
