@@ -153,11 +153,8 @@ def check_both_generations(site, front):
         stage.check(
             f"both generations: {sent['metadata']['name']} in a cluster", holds and warns == (result == "error"), answer
         )
-    site.expect(
-        "a mutation of JSON is refused",
-        mutating("json", SETS_HOSTNAME, evaluation={"mode": "JSON"}),
-        "JSON mode is not supported",
-    )
+    for_payloads = mutating("json", "[JSONPatch{op: 'add', path: '/a', value: 1}]", evaluation={"mode": "JSON"})
+    site.expect("a mutation of JSON payloads is accepted", for_payloads)
     foreign = thing(
         "NamespacedImageValidatingPolicy",
         "foreign",
