@@ -26,7 +26,7 @@ WORKFLOWS = ROOT / ".github/workflows"
 class Stages(unit.Case):
     def run_ci(self, *parts, failing="none", status=0, corpus="given"):
         """.ci/run with a ./dev that only notes its arguments. Returns those of the stages, and the output."""
-        for name in (".ci/run", "tests/harness/stages"):
+        for name in (".ci/run", "tests/harness/stages", "tests/e2e/core"):
             self.write(name, "")
             shutil.copy(ROOT / name, self.directory / name)
         for name in ("dev", "tests/record/build_server"):
@@ -45,13 +45,22 @@ class Stages(unit.Case):
         ran, output = self.run_ci()
         self.assertEqual(
             [" ".join(words.split()[:2]) for words in ran],
-            ["setup", "lint --quick", "test", "test extra", "e2e", "sanitized --parsers", "lint --tidy-only"],
+            [
+                "setup",
+                "lint --quick",
+                "test",
+                "test extra",
+                "e2e guarantees",
+                "sanitized --parsers",
+                "lint --tidy-only",
+            ],
         )
         self.assertEqual(len(re.findall(r"^ok   .*, \d+ s$", output, re.M)), 6)
         self.assertTrue(output.endswith("\n6 passed, 0 failed, 0 skipped\n"), output)
 
     def test_any_failure_counts(self):
-        for failing in ("lint --quick", "e2e", "lint --tidy-only"):
+        [scenarios] = [words for words in self.run_ci()[0] if words.startswith("e2e")]
+        for failing in ("lint --quick", scenarios, "lint --tidy-only"):
             self.assertTrue(self.run_ci(failing=failing, status=1)[1].endswith("\n5 passed, 1 failed, 0 skipped\n"))
         self.assertIn("unknown part", self.run_ci("tset", status=2)[1])
 
@@ -74,7 +83,8 @@ class Stages(unit.Case):
             *re.findall(r'"([a-z]+)"', jobs["checks"]["strategy"]["matrix"]["part"]),
         ]
         ran = self.run_ci(*parts)[0]
-        self.assertLess(set(self.run_ci()[0]), set(ran))
+        # Without names, `./dev e2e` runs every scenario of the sample.
+        self.assertLess({re.sub("^e2e .*", "e2e", words) for words in self.run_ci()[0]}, set(ran))
         self.assertLess(
             {"e2e live", "sanitized --sample", "e2e asan", "e2e tsan"}, {" ".join(words.split()[:2]) for words in ran}
         )
