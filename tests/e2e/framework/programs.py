@@ -65,7 +65,10 @@ def packaged(release: str) -> pathlib.Path:
 
 
 def built(release: str = BUILT) -> list[pathlib.Path]:
-    return sorted(CACHE.glob(f"apiserver-{release}.*"), reverse=True)
+    """The newest comes first, and release candidates come last."""
+    return sorted(
+        CACHE.glob(f"apiserver-{release}.*"), key=lambda path: (path.name.count("-") == 1, path), reverse=True
+    )
 
 
 def has_server(folder: str | pathlib.Path) -> bool:
