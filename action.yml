@@ -58,7 +58,7 @@ runs:
       if: always() && inputs.code-scanning == 'true' && steps.check.outputs.sarif != ''
       # Changes from forks may not have the right to it, whatever the workflow permits.
       continue-on-error: ${{ github.event.pull_request.head.repo.fork == true }}
-      uses: github/codeql-action/upload-sarif@8aad20d150bbac5944a9f9d289da16a4b0d87c1e # v4.36.2
+      uses: github/codeql-action/upload-sarif@536ab0cf61cdc964bbc218ac93b5274e7c297b2c # v4.39.7
       with:
         sarif_file: ${{ steps.check.outputs.sarif }}
         category: ${{ inputs.category }}

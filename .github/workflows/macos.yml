@@ -22,9 +22,9 @@ jobs:
       run:
         shell: bash -el {0} # activates the environment
     steps:
-      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false}
-      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1
         with:
           environment-name: portcullis
           create-args: >-
@@ -41,5 +41,5 @@ jobs:
           ctest --test-dir build/macos --output-on-failure
           tests/run_all --build build/macos recorded cli/apply_test cli/test_test cli/validate_test cli/threads_test cli/help_test
       - run: package/make-macos build/macos build/packages
-      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with: {name: macos, path: build/packages/*}

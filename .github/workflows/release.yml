@@ -30,9 +30,9 @@ jobs:
         run: apt-get update && DEBIAN_FRONTEND=noninteractive apt-get upgrade -y --with-new-pkgs
       - name: Install what the other steps need
         run: apt-get install -y --no-install-recommends ca-certificates git gh bzip2
-      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false}
-      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0; the toolchain, Helm and cosign are installed with it
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1; the toolchain, Helm and cosign are installed with it
         with: {init-shell: none}
       - run: tools/install_toolchain && tools/install_toolchain arm64
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE" # the executable names its commit
@@ -64,7 +64,7 @@ jobs:
           printf '{"auths": {"ghcr.io": {"auth": "%s"}}}' "$(printf '%s:%s' "$GITHUB_ACTOR" "$TOKEN" | base64 -w0)" >"$DOCKER_CONFIG/config.json"
           ./dev publish "ghcr.io/$GITHUB_REPOSITORY" "$@" >"$RUNNER_TEMP/notes"
           rm -r "$DOCKER_CONFIG"
-      - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
+      - uses: actions/attest-build-provenance@4d101475d8b20a2381f78447822ac1eab6504dd8 # v4.2.2
         if: ${{ !github.event.repository.private || vars.ATTEST_PROVENANCE == 'true' }}
         with:
           subject-path: build/packages/*
@@ -82,15 +82,15 @@ jobs:
     environment: github-pages
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false}
-      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1
         with: {environment-name: site, create-args: -c conda-forge python=3.15}
       - run: ./dev docs
         shell: bash -el {0} # activates the environment
-      - uses: actions/upload-pages-artifact@56afc609e74202658d3ffba0e8f6dda462b719fa # v3.0.1
+      - uses: actions/upload-pages-artifact@184611a949513b20f61dfa428290541c8711cfdf # v5.0.1
         with: {path: build/site}
-      - uses: actions/deploy-pages@d6db90164ac5ed86f2b6aed7e0febac5b3c0c03e # v4.0.5
+      - uses: actions/deploy-pages@368f82528645a54fb793d4d04e342629a3f51346 # v5.0.1
   macos:
     uses: ./.github/workflows/macos.yml
   macos-archive:
@@ -101,9 +101,9 @@ jobs:
       attestations: write
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333 # v8.0.2
         with: {name: macos, path: packages}
-      - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
+      - uses: actions/attest-build-provenance@4d101475d8b20a2381f78447822ac1eab6504dd8 # v4.2.2
         if: ${{ !github.event.repository.private || vars.ATTEST_PROVENANCE == 'true' }}
         with:
           subject-path: packages/*

@@ -27,12 +27,12 @@ jobs:
     steps:
       - name: Install what the checkout needs
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git bzip2
-      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           fetch-depth: 0
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1
         with: {init-shell: none}
       - run: tools/install_toolchain
       - run: ./dev demo 2>&1 | tee "$RUNNER_TEMP/output"
