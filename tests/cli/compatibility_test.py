@@ -20,7 +20,7 @@ import yaml
 DATA = ROOT / "tests/data/compatibility"
 EXPECTED = (DATA / "interface.txt").read_text().splitlines()
 # Each deliberate break since that release maps the start of the lines that no longer hold to words from its step in docs/upgrading.md.
-BREAKS = {}
+BREAKS = {"route POST /admit/routed/": "`/admit/routed`"}
 INPUTS = "--no-config policies -r manifests"
 COMMANDS = {
     "configured": "apply --show-ignored",
@@ -35,6 +35,7 @@ COMMANDS = {
     "values": "apply --config with-values.yaml -o json",
     "rendering": "apply --config portcullis-9917581.yaml -o json",
     "environments": "apply --config portcullis-44ec7724.yaml -o json",
+    "environment-policies": "apply --config portcullis-7b8d3a26.yaml -o json",
     "pods": "apply --config pods-0fccfecf/portcullis.yaml -o json",
     "baseline-pods": "apply --config pods-0fccfecf/portcullis.yaml --strict --baseline pods-0fccfecf/baseline.yaml -o json",
     "inputs": f"apply {INPUTS} -v -o json",

@@ -152,7 +152,7 @@ TEST_F(ReleasedJournal, EveryReleaseIsReadAndThenComparedOnce) {
 // Release 44ec7724 did not store which objects it held, so the comparison must find them again.
 TEST_F(ReleasedJournal, HeldUpdatesStayHeld) {
   for (const std::string release :
-       {"51595222", "8c449c8c", "dab00a1f", "a714e34b", "0fccfecf", "2dc71baf"}) {
+       {"51595222", "8c449c8c", "dab00a1f", "a714e34b", "0fccfecf", "2dc71baf", "7b8d3a26"}) {
     const std::string path = "tests/data/compatibility/holds-" + release + ".json";
     const doc::Value cluster =
         *json::Parse(arena_.CopyString(*input::ReadWhole({.path = path})), arena_);
@@ -166,10 +166,12 @@ TEST_F(ReleasedJournal, HeldUpdatesStayHeld) {
     const GenerateRecords records(entries, 0);
     std::set<std::string_view> held;
     for (const doc::Value& object : doc::Items(cluster, "objects")) {
-      if (records.NoteOf(std::string(MetadataField(object, "uid"))).hold == Hold())
-        held.insert(MetadataField(object, "name"));
+      const auto hold = records.NoteOf(std::string(MetadataField(object, "uid"))).hold;
+      if (hold && hold->kind == Hold::Kind::kCompared) held.insert(MetadataField(object, "name"));
     }
-    EXPECT_EQ(held, (std::set<std::string_view>{"named-a", "password-a"})) << release;
+    const std::set<std::string_view> before_0_10 = {"named-a", "password-a"};
+    const std::set<std::string_view> of_0_10 = {"cel-a", "named-a", "selected-a"};
+    EXPECT_EQ(held, release == "7b8d3a26" ? of_0_10 : before_0_10) << release;
   }
 }
 
@@ -229,7 +231,7 @@ class RecentJournal : public ReleasedJournal, public testing::WithParamInterface
 };
 INSTANTIATE_TEST_SUITE_P(Releases, RecentJournal,
                          testing::Values("51595222", "8c449c8c", "dab00a1f", "a714e34b", "0fccfecf",
-                                         "08a60ba9", "2dc71baf"));
+                                         "08a60ba9", "2dc71baf", "7b8d3a26"));
 
 TEST_P(RecentJournal, CheckpointLosesNoFieldThatIsStillUsed) {
   const std::string stored = Entries(std::vector{kCheckpointShard}).at("checkpoint");

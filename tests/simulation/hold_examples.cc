@@ -155,8 +155,8 @@ void ACrashDuringTheComparisonLosesNoHold(PromiseCluster& c) {
 
 // Each recording has the objects and the journal that a release left in a real cluster.
 void AnUpgradeChangesNoObjectAndEndsNoHold() {
-  for (const char* release :
-       {"44ec7724", "51595222", "8c449c8c", "dab00a1f", "a714e34b", "0fccfecf", "2dc71baf"}) {
+  for (const char* release : {"44ec7724", "51595222", "8c449c8c", "dab00a1f", "a714e34b",
+                              "0fccfecf", "2dc71baf", "7b8d3a26"}) {
     base::Arena arena;
     const std::string path = Fill("tests/data/compatibility/holds-%1.json", {release});
     const Value recording =

@@ -5,7 +5,7 @@ import subprocess
 import sys
 
 BASELINE = "02745bea575c842778da9142fd40ff2db52954bf"
-LAST_RELEASE = "2dc71baf61a680cf29804218b1ed3f929f463b60"
+LAST_RELEASE = "7b8d3a26e00e0934f7d93ead914799c128713773"
 DATA = ("tests/data/", "fuzz/regressions/")
 GENERATED = {"src/schema/k8s_table.cc", "src/schema/version_table.cc"}
 

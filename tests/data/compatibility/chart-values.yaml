@@ -137,3 +137,4 @@ grafanaDashboard:
   labels: {my-label: '1'}
   annotations: {my-annotation: shop}
 extraArgs: [--resync-interval=10m]
+acceptSecretExposure: false

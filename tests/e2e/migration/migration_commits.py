@@ -26,7 +26,7 @@ from migration.surroundings import MUTATES_EXISTING
 
 KYVERNO, CHART = Kyverno(), stage.ROOT / "deploy/chart"
 RECORDINGS = stage.ROOT / "tests/data/compatibility"
-LAST_RELEASE = RECORDINGS / "plan-2dc71baf"
+LAST_RELEASE = RECORDINGS / "plan-7b8d3a26"
 POLICY = classic("team", match={"kinds": ["Ingress"]})
 DEFINITION = thing("CustomResourceDefinition", "clusterpolicies.kyverno.io", version="apiextensions.k8s.io/v1")
 PULL_SECRET, OWN_SECRET = KYVERNO.own("config", thing("Secret", "pull", "sec")), thing("Secret", "mine", "sec")

@@ -1,0 +1,4 @@
+resources: [manifests/]
+environments:
+  dev: {policies: [lenient.yaml], exceptions: []}
+  prod: {policies: [policies/]}
