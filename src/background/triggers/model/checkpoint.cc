@@ -102,8 +102,7 @@ std::string Checkpoint::ToJson() const {
   for (const auto& [id, rule] : rules) {
     const Value held_targets =
         rule.held_targets.empty() ? Value() : doc::MakeStringList(arena, rule.held_targets);
-    // After a rollback, release 0.9 keeps a removed rule's Secrets if it has any `contentDigest`.
-    // It takes `listsObjects` to mean that the rule is removed.
+    // In the stored format, any `contentDigest` means that the rule has random values.
     records.Set(
         id, MapWithoutUnset(arena, {{"apiVersion", rule.api_version},
                                     {"uid", rule.policy_uid},

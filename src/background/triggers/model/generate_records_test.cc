@@ -59,13 +59,6 @@ TEST_F(Records, EachKindOfHoldReachesTheNextLeader) {
   GenerateRecords next = NextLeader();
   for (const auto& [uid, hold] : holds) EXPECT_EQ(next.NoteOf(uid).hold, hold) << uid;
   EXPECT_TRUE(next.TakeChanges().empty());
-
-  // Release 0.9 reads only these two members after a rollback.
-  ASSERT_EQ(journal_.size(), 1U);
-  base::Arena arena;
-  const doc::Value entry = *json::Parse(journal_.begin()->second, arena);
-  EXPECT_TRUE(BoolAt(entry, {"compared"}));
-  EXPECT_EQ(doc::StringsAt(entry, "edited"), (std::vector<std::string>{"a", "c", "e"}));
 }
 
 TEST_F(Records, AHoldStaysInItsEntryUntilItEnds) {

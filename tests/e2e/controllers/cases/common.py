@@ -84,8 +84,7 @@ def settle(replica, timers=0, patience=180):
             *(f"portcullis_controller_{name}" for name in ("leader", "queued", "writes_total", "heartbeats_total")),
             over=connection,
         )
-        # Earlier releases have no heartbeat. The same loop polls the Lease, eight times as slowly.
-        return gauges, heartbeats or 8 * replica.proxy.calls.count(("GET", installation.LEASE))
+        return gauges, heartbeats
 
     def is_settled():
         before = state()[0]
