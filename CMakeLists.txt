@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 4.4)
-project(portcullis VERSION 0.10.0 LANGUAGES C CXX)
+project(portcullis VERSION 0.11.0 LANGUAGES C CXX)
 
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
   message(FATAL_ERROR "Portcullis needs GCC 16, but ${CMAKE_CXX_COMPILER} is ${CMAKE_CXX_COMPILER_VERSION}. See docs/install.md.")

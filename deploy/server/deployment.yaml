@@ -42,7 +42,7 @@ spec: # how many replicas there are says scaling.yaml
           matchLabelKeys: [pod-template-hash] # in a rollout, the Pods that are about to go do not count
       containers:
         - name: portcullis
-          image: portcullis:0.10.0 # replace with the reference that ./dev image prints
+          image: portcullis:0.11.0 # replace with the reference that ./dev image prints
           args:
             - serve
             - --policies=/policies
