@@ -227,7 +227,7 @@ src/controllers/requirements/secret_exposure.*:
 src/controllers:
   tests: [unit/pc_server_test, cli/chart_values_test, cli/namesake_kinds_test, cli/native_report_values_test]
   slow: [ctest/chain]
-  e2e: [authorities, native, platforms, registration, requirements]
+  e2e: [authorities, guarantees, key_rotation, native, platforms, registration, requirements]
 src/background:
   tests: [unit/pc_journal_test, cli/generated_values_test, cli/namesake_kinds_test, cli/namespace_scope_test]
   e2e: [controllers, reports]

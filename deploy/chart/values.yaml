@@ -23,7 +23,7 @@ crds:
 policies: {}
 # Resources that policies may look up, such as [configmaps, apps/deployments, secrets@NAMESPACE]. The chart grants the RBAC.
 lookUp: []
-# Let policies look up Secrets although any client that reaches the webhook can then see them.
+# Let policies look up Secrets although any client that learns a key of the webhook can then see them.
 # Without this value, clientCA or networkPolicy.ingressFrom, the chart refuses Secrets in lookUp, parameters and --look-up, and the argument --secret-parameters.
 acceptSecretExposure: false
 # Answer lookups from a watch cache. This is faster, but can miss recent writes.

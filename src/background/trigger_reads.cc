@@ -59,7 +59,7 @@ void TriggerReads::Check(const std::string& name, const controllers::WorkQueue::
               complaints_.Tell(
                   name, *is_allowed ? ""
                                     : "the webhook may not get this resource, so any client "
-                                      "that reaches it can pass for a requester of " +
+                                      "that learns its key can pass for a requester of " +
                                           needs_.at(name).policy +
                                           "; add the resource to the chart value triggerReads");
               done({true, *is_allowed ? kRecheckOfAllowedRead : kRecheckOfDeniedRead});

@@ -7,6 +7,7 @@
 #include "base/arena.h"
 #include "go/url.h"
 #include "json/json.h"
+#include "kube/path_key.h"
 
 namespace portcullis::kube {
 namespace {
@@ -37,8 +38,8 @@ ApiAnswer ReadAnswer(const net::HttpResponse& response, base::Arena& arena) {
     out.object = *object;
     if (out.ok()) return out;
   }
-  out.problem =
-      out.ok() ? "the API server's response is not a JSON object" : out.object.StringAt("message");
+  out.problem = out.ok() ? "the API server's response is not a JSON object"
+                         : WithoutPathKeys(out.object.StringAt("message"));
   if (out.problem.empty())
     out.problem = "the API server returned status " + std::to_string(out.status);
   if (out.status == 401) out.problem += ": the credentials were rejected";

@@ -13,9 +13,9 @@ attention:
   webhook-parameter: A binding's `paramRef` names one of Kyverno's webhook configurations, which the cut-over deletes. Change or delete the binding first, or its admission policy will fail or skip every matching request
   lookup-refused: A policy looks up a resource that neither engine is allowed to read, or that the cluster lacks
   lookup-limited: A policy looks up a resource that Kyverno may read only in some namespaces
-  secrets-exposed: The values let the webhook look up Secrets, and every client may call it, so the chart refuses them. Set `clientCA`, `networkPolicy.ingressFrom` or `acceptSecretExposure` in `my-values.yaml`. The scripts change nothing until then
+  secrets-exposed: The values let the webhook look up Secrets, and any client that learns its key could see them, so the chart refuses them. Set `clientCA`, `networkPolicy.ingressFrom` or `acceptSecretExposure` in `my-values.yaml`. The scripts change nothing until then
   permission-missing: A policy needs a permission that neither engine has
-  trigger-unread: A rule reads the requesting user, and matches a resource, such as Secrets, that the chart value `triggerReads` omits. The webhook cannot read those objects to detect forged requests, so any client that reaches it can impersonate a user
+  trigger-unread: A rule reads the requesting user, and matches a resource, such as Secrets, that the chart value `triggerReads` omits. The webhook cannot read those objects to detect forged requests, so any client that learns its key can impersonate a user
   service-call: A policy calls a service. Check that the service accepts calls without a service account token, because Portcullis sends none
   service-unknown: A policy calls a service whose host depends on the request. Add the hosts to `allowHTTP`
   key-unusable: A policy verifies signatures with a public key that Portcullis cannot load, such as one given as a file path. If the key is in a KMS, this blocks the cut-over

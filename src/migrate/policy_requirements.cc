@@ -32,7 +32,8 @@ bool GrantsTriggerRead(const Survey& survey, const Requirement& read, const Valu
   if (!survey.OwnValuesList("triggerReads", read.entry))
     findings.Attention(
         "trigger-unread", read.entry,
-        "rules read who sends these, and any client that reaches the webhook can pass for that "
+        "rules read who sends these, and any client that learns the webhook's key can pass for "
+        "that "
         "user. To prevent that, copy triggerReads to my-values.yaml, and add this entry. " +
             std::string(read.risk),
         Describe(policy));

@@ -87,6 +87,7 @@ void ClusterLink::StartControllers(const ServerOptions& options, ServerState& st
   registration.fails_open = options.observe;
   registration.other_writers = &state.other_writers;
   registration.certificate_life = options.certificate_life;
+  registration.key_rotation = options.key_rotation;
   registration.has_certificate = !options.certificate_file.empty();
   registration.authority_file = options.authority_file;
   if (registration.has_certificate && registration.authority_file.empty()) {
@@ -106,6 +107,7 @@ void ClusterLink::StartControllers(const ServerOptions& options, ServerState& st
   };
   registration_.emplace(*manager_, std::move(registration), state.log, complaints_,
                         state.registration, state.identity);
+  if (options.client_authority_file.empty()) state.paths = &registration_->paths();
 }
 
 std::shared_ptr<const controllers::LoadedState> ClusterLink::Loaded() const {

@@ -1,8 +1,12 @@
 #include "server/handler.h"
 
 #include <algorithm>
+#include <optional>
 #include <string_view>
 
+#include "base/shorten.h"
+#include "controllers/registration/path_keeper.h"
+#include "kube/path_key.h"
 #include "server/status_pages.h"
 #include "webhooks/probe.h"
 
@@ -10,6 +14,29 @@ namespace portcullis::server {
 
 using transport::HttpAnswer;
 using transport::HttpRequest;
+
+namespace {
+
+// The most requests of one loop that wait to have their path checked. The limit leaves the room for
+// waiting requests to those of the API server.
+constexpr long kMostUnknownPaths = 100;
+
+std::string_view PathOfRequest(const HttpRequest& request) {
+  return request.target.substr(0, request.target.find('?'));
+}
+
+Review BeginReview(const HttpRequest& request, Time begun) {
+  // A tenth of the API server's timeout, which is 30 s at most, is left for the way back.
+  const std::chrono::nanoseconds timeout = std::min<std::chrono::nanoseconds>(
+      webhooks::TimeoutOf(request.target).value_or(std::chrono::seconds(10)),
+      std::chrono::seconds(30));
+  Review review;
+  review.begun = begun;
+  review.deadline = begun + (timeout - timeout / 10);
+  return review;
+}
+
+}  // namespace
 
 std::shared_ptr<Job> Handler::Answer(const HttpRequest& request, bool keep_alive,
                                      std::string& out) {
@@ -38,6 +65,64 @@ std::shared_ptr<Job> Handler::AnswerPost(const HttpRequest& request, std::uint64
     answer = PlainAnswer(404, "this process runs only the controllers, and answers no review\n");
     return nullptr;
   }
+  const Time now = std::chrono::steady_clock::now();
+  if (state_.paths == nullptr || state_.paths->IsKnown(PathOfRequest(request)))
+    return AnswerReview(request, now, cpu_start, answer);
+  if (unknown_paths_.use_count() > kMostUnknownPaths) {
+    answer = RefusePath(request, 503, telemetry::Refusal::kKey,
+                        "too many requests with unknown paths are waiting\n");
+    return nullptr;
+  }
+  auto job = std::make_shared<Job>(request, BeginReview(request, now), wake_);
+  job->path_round = state_.paths->AskForRound();
+  job->place = unknown_paths_;
+  return job;
+}
+
+void Handler::ResumeUnknownPath(std::shared_ptr<Job>& job) {
+  // The round is asked first, so that a path which it has just found is not refused.
+  const bool has_finished = state_.paths->HasFinished(job->path_round);
+  if (state_.paths->IsKnown(PathOfRequest(job->request))) {
+    HttpAnswer answer;
+    if (auto next = AnswerReview(job->request, job->review.begun, ThreadCpuTime(), answer)) {
+      job = std::move(next);
+    } else {
+      job->SetAnswer(answer);
+    }
+    reviewer_.Release();
+  } else if (has_finished) {
+    job->SetAnswer(RefusePath(job->request, 403, telemetry::Refusal::kKey,
+                              "no registered webhook has this path and key\n"));
+  } else if (std::chrono::steady_clock::now() >= job->review.deadline) {
+    job->SetAnswer(RefusePath(job->request, 503, telemetry::Refusal::kStale,
+                              "this replica could not read the webhook configurations in time\n"));
+  }
+}
+
+HttpAnswer Handler::RefusePath(const HttpRequest& request, int status, telemetry::Refusal reason,
+                               std::string_view why) {
+  counters_.refusal(reason).Add();
+  const std::optional<std::uint64_t> omitted =
+      state_.refused_paths.Take(std::chrono::steady_clock::now(), /*is_dry_run=*/false);
+  if (omitted) {
+    state_.log.Write(
+        telemetry::Level::kWarning, "a request is refused because its path has no valid key",
+        {{"path",
+          base::Shortened(kube::WithoutPathKeys(PathOfRequest(request)), base::kLongestShownPath)},
+         {"status", status},
+         *omitted == 0 ? telemetry::Fact("omitted", "") : telemetry::Fact("omitted", *omitted),
+         {"hint",
+          "if an API server calls one of our webhooks, its configurations are out of date, so "
+          "restart it. Any other legitimate caller needs a certificate that --client-ca accepts, "
+          "or a server without --register"}});
+  } else {
+    counters_.omitted_lines.Add();
+  }
+  return PlainAnswer(status, why);
+}
+
+std::shared_ptr<Job> Handler::AnswerReview(const HttpRequest& request, Time begun,
+                                           std::uint64_t cpu_start, HttpAnswer& answer) {
   // The probe is not counted, and is answered under overload and with --observe too.
   if (request.target.starts_with(webhooks::kProbePath)) {
     text_ = webhooks::AnswerProbe(request.body).value_or("");
@@ -65,13 +150,7 @@ std::shared_ptr<Job> Handler::AnswerPost(const HttpRequest& request, std::uint64
     answer = PlainAnswer(415, "invalid Content-Type\n");
     return nullptr;
   }
-  // A tenth of the API server's timeout, which is 30 s at most, is left for the way back.
-  const std::chrono::nanoseconds timeout = std::min<std::chrono::nanoseconds>(
-      webhooks::TimeoutOf(request.target).value_or(std::chrono::seconds(10)),
-      std::chrono::seconds(30));
-  Review review;
-  review.begun = std::chrono::steady_clock::now();
-  review.deadline = review.begun + (timeout - timeout / 10);
+  Review review = BeginReview(request, begun);
   if (reviewer_.Run(*endpoint, request, review, cpu_start, answer) == Reviewer::Step::kAnswered)
     return nullptr;
   // The job goes on in Resume, once its connection has found room for it.
@@ -79,7 +158,8 @@ std::shared_ptr<Job> Handler::AnswerPost(const HttpRequest& request, std::uint64
   return std::make_shared<Job>(request, std::move(review), wake_);
 }
 
-bool Handler::Resume(const std::shared_ptr<Job>& job, bool keep_alive, std::string& out) {
+bool Handler::Resume(std::shared_ptr<Job>& job, bool keep_alive, std::string& out) {
+  if (job->path_round != 0) ResumeUnknownPath(job);
   Review& review = job->review;
   if (job->stage == Job::Stage::kOffloaded && state_.workers->WithdrawIfLate(job)) {
     if (review.costliest == nullptr || std::chrono::steady_clock::now() >= review.deadline) {
@@ -92,7 +172,7 @@ bool Handler::Resume(const std::shared_ptr<Job>& job, bool keep_alive, std::stri
       review.is_low_priority = false;
     }
   }
-  if (job->stage == Job::Stage::kWaiting && reviewer_.CanResume(review)) {
+  if (job->stage == Job::Stage::kWaiting && job->path_round == 0 && reviewer_.CanResume(review)) {
     review.tier == Tier::kLoop ? Advance(job, reviewer_, *state_.workers)
                                : state_.workers->Submit(job);
   }
@@ -103,7 +183,7 @@ bool Handler::Resume(const std::shared_ptr<Job>& job, bool keep_alive, std::stri
 }
 
 HttpAnswer Handler::AnswerGet(const HttpRequest& request) {
-  const std::string_view path = request.target.substr(0, request.target.find('?'));
+  const std::string_view path = PathOfRequest(request);
   HttpAnswer answer = PlainAnswer(200, {});
   if (path == "/livez" || path == "/health/liveness") {
     answer.body = "ok\n";

@@ -42,7 +42,8 @@ class Handler {
   std::shared_ptr<Job> Answer(const transport::HttpRequest& request, bool keep_alive,
                               std::string& out);
   // Continues the job as far as possible. True: its answer was appended to `out`.
-  bool Resume(const std::shared_ptr<Job>& job, bool keep_alive, std::string& out);
+  // It may replace `job` with the job that continues it.
+  bool Resume(std::shared_ptr<Job>& job, bool keep_alive, std::string& out);
   // Looks at what was published, so that policies that nobody needs any more can go.
   void Refresh() { reviewer_.Current(); }
 
@@ -50,12 +51,22 @@ class Handler {
   transport::HttpAnswer AnswerGet(const transport::HttpRequest& request);
   std::shared_ptr<Job> AnswerPost(const transport::HttpRequest& request, std::uint64_t cpu_start,
                                   transport::HttpAnswer& answer);
+  // Answers a caller that may post reviews. `begun` is when the request arrived.
+  std::shared_ptr<Job> AnswerReview(const transport::HttpRequest& request, Time begun,
+                                    std::uint64_t cpu_start, transport::HttpAnswer& answer);
+  // Continues a job whose path was not known.
+  void ResumeUnknownPath(std::shared_ptr<Job>& job);
+  // Counts, logs and returns the refusal of a request whose path is not known.
+  transport::HttpAnswer RefusePath(const transport::HttpRequest& request, int status,
+                                   telemetry::Refusal reason, std::string_view why);
 
   ServerState& state_;
   telemetry::LoopCounters& counters_;
   Reviewer reviewer_;
   OverloadGuard guard_;
   const std::function<void()> wake_;
+  // Each job with an unknown path holds a copy, so that the owners can be counted.
+  const std::shared_ptr<void> unknown_paths_ = std::make_shared<bool>();
   std::string text_;  // of an answer that is made here
 };
 

@@ -264,7 +264,7 @@ spec:
     return handler_.Answer(request, true, response_);
   }
   // Returns true if the job is answered within these turns of the loop.
-  bool IsAnswered(const std::shared_ptr<Job>& job, int turns) {
+  bool IsAnswered(std::shared_ptr<Job> job, int turns) {
     while (turns-- != 0) {
       if (handler_.Resume(job, true, response_)) return true;
     }

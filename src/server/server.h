@@ -44,6 +44,7 @@ struct ServerOptions {
   // certificate_file it then also makes the certificate that the replicas of the Service share.
   std::optional<webhooks::WebhookTarget> service;
   std::chrono::seconds certificate_life{std::chrono::hours(24 * 365)};
+  std::optional<std::chrono::seconds> key_rotation;  // see controllers::PathKeeper
   // PEM: whom API servers are to trust when there is a certificate_file. Empty: `ca.crt` beside it.
   std::string authority_file;
   std::string webhook_owner;  // the name of a ClusterRole and its binding; empty: none

@@ -22,11 +22,16 @@
 #include "server/generation.h"
 #include "server/observation.h"
 #include "server/permission_check.h"
+#include "telemetry/line_budget.h"
 #include "transport/identity_holder.h"
 
 namespace portcullis::background {
 class Runtime;
 }  // namespace portcullis::background
+
+namespace portcullis::controllers {
+class PathKeeper;
+}  // namespace portcullis::controllers
 
 namespace portcullis::server {
 
@@ -63,6 +68,9 @@ struct ServerState {
   std::optional<PermissionSettings> permissions;  // set only with --register
   // Calls ClusterWatch::CatchUp. It is set only if there is a cluster.
   std::function<std::uint64_t()> catch_up;
+  // Says at which paths reviews are answered. It is set with --register, unless --client-ca
+  // identifies the callers.
+  controllers::PathKeeper* paths = nullptr;
   // With --register, this is the prefix of the user names of our own ServiceAccounts.
   std::string own_accounts;
   bool ignores_failures = false;
@@ -89,7 +97,8 @@ struct ServerState {
   // RuntimeOptions::waits_for_kyverno).
   std::atomic<std::optional<bool>> waits_for_kyverno;
   std::atomic<bool> is_kyverno_running{false};  // set from KyvernoWatch
-  telemetry::Troubles sources;                  // The problems that keep policies from being read.
+  telemetry::LineBudget refused_paths;  // limits the log lines about requests without a valid key
+  telemetry::Troubles sources;          // The problems that keep policies from being read.
   net::ExpiringCache<std::string> ttl_warnings{std::size_t{64} << 10};  // by resource
   controllers::RegistrationStatus registration;
   controllers::OtherWriters other_writers{&log};

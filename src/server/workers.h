@@ -48,6 +48,10 @@ struct Job {
   // A queue is sorted by this number, and each namespace has at most one job in each round.
   std::uint64_t round = 0;
   std::atomic<Stage> stage{Stage::kWaiting};
+  // While the request's path is not known, this is the round that it waits for (PathKeeper), and
+  // `place` counts the job among those that do. Otherwise the round is 0.
+  std::uint64_t path_round = 0;
+  std::shared_ptr<void> place;
   std::string answer_text;
   transport::HttpAnswer answer;
 };

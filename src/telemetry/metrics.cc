@@ -23,7 +23,7 @@ constexpr std::array<std::string_view, LoopCounters::kOperations> kOperationName
     "CREATE", "UPDATE", "DELETE", "CONNECT", ""};
 constexpr std::array<std::string_view, static_cast<std::size_t>(Refusal::kCount)> kRefusalNames = {
     "overload",    "memory",     "too_large", "malformed", "tls",
-    "slow_client", "authorizer", "lookup",    "stale"};
+    "slow_client", "authorizer", "lookup",    "stale",     "key"};
 
 void AppendNumber(std::string& out, double value) {
   char text[40];

@@ -14,9 +14,8 @@ std::optional<Endpoint> Endpoint::Parse(std::string_view target) {
     if (out.kyverno_ && out.kyverno_->protects_labels()) out.revision_ = TakeSegment(rest);
     return out.kyverno_ ? std::optional(out) : std::nullopt;
   }
-  std::string_view part = TakeSegment(rest);
+  const std::string_view part = TakeSegment(rest);
   if (part.empty()) return out;
-  if (part == "routed") part = TakeSegment(rest);  // Release 0.9 registers such paths.
   if (part != "validate" && part != "mutate") return std::nullopt;
   out.part_ = part == "mutate" ? engine::Part::kMutation : engine::Part::kValidation;
   std::string_view names = rest;

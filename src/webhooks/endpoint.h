@@ -41,6 +41,8 @@ class Endpoint {
   const std::optional<Route>& route() const { return route_; }
   // The revision of the policies that a replica must have reached before it answers. Empty: any.
   std::string_view revision() const { return revision_; }
+  // The policy names that end the path, as "a/b/c".
+  std::string_view names() const { return names_; }
   // The failurePolicy that the path names.
   std::optional<bool> fails_open() const { return fails_open_; }
   // The first name behind the path that is that of no policy; empty: there is none.

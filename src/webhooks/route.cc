@@ -20,6 +20,7 @@ std::optional<Route> Route::Parse(std::string_view segment) {
   };
   Route out;
   out.revision = next();
+  out.revision = out.revision.substr(0, out.revision.find('-'));
   out.kind = next();
   for (const Call one : {Call::kFirst, Call::kAgain}) {
     const std::string_view prefix = kCallPrefixes[static_cast<std::size_t>(one)];

@@ -2,7 +2,8 @@
 #define PORTCULLIS_WEBHOOKS_ROUTE_H_
 
 // Builds and parses the URL path segment `route.REVISION.KIND.MODE`, which tells a replica what the
-// webhook configuration expects of it. All functions are pure.
+// webhook configuration expects of it. In a registered path, a dash and a key follow REVISION, and
+// parsing skips them. All functions are pure.
 
 #include <cstddef>
 #include <cstdint>

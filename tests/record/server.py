@@ -158,7 +158,8 @@ def kill(work):
 class Api:
     """Threads may share it: each has its own connection."""
 
-    def __init__(self):
+    def __init__(self, port=None):
+        self.port = port
         self.ctx = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         self.ctx.check_hostname = False
         self.ctx.verify_mode = ssl.CERT_NONE
@@ -171,7 +172,7 @@ class Api:
         for attempt in (0, 1):
             try:
                 if getattr(self.local, "conn", None) is None:
-                    self.local.conn = http.client.HTTPSConnection("127.0.0.1", PORTS.api, context=self.ctx, timeout=60)
+                    self.local.conn = http.client.HTTPSConnection("127.0.0.1", self.port or PORTS.api, context=self.ctx, timeout=60)
                 c = self.local.conn
                 c.putrequest(method, path)
                 c.putheader("Authorization", "Bearer admintoken")

@@ -55,12 +55,12 @@
 {{- $setting }}
 {{- end }}
 
-{{- /* Fails if the webhook may look up Secrets, and every client may call it. */}}
+{{- /* Fails if the webhook may look up Secrets, and only its keys keep strangers out. */}}
 {{- define "portcullis.refuseSecretExposure" -}}
 {{- $setting := include "portcullis.secretLookUps" . }}
 {{- if and $setting (not (or .Values.clientCA (include "portcullis.argumentValues" (list . "client-ca")) (include "portcullis.limitsIngress" .) .Values.acceptSecretExposure)) }}
 {{- fail (join "\n" (list
-  (printf "%s lets the webhook look up Secrets, and any client that reaches the webhook can see what policies look up. Set one of these values:" $setting)
+  (printf "%s lets the webhook look up Secrets, and any client that learns a key of the webhook can see what policies look up. Set one of these values:" $setting)
   "- clientCA, so that the webhook answers only the API server. Give the API server its client certificate first (docs/callers.md)."
   "- networkPolicy.ingressFrom, so that only those peers can connect. A wrong ingressFrom locks the API server out. It does not count with hostNetwork, with networkPolicy.enabled=false, or if it allows all addresses or all Pods."
   "- acceptSecretExposure=true, if you accept that risk.")) }}

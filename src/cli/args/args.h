@@ -57,6 +57,7 @@ struct ServeArgs {
   std::string service;          // that is registered: NAMESPACE/NAME[:PORT]
   std::string webhook_owner;
   std::string certificate_life = "8760h";
+  std::string key_rotation;
   bool ignore_failures = false;
   bool observe = false;
   std::string listen = "0.0.0.0:9443";

@@ -158,6 +158,15 @@ int RunServe(const Args& args) {
     std::fputs("error: --certificate-life: at least 3s\n", stderr);
     return kExitInput;
   }
+  if (!given.key_rotation.empty()) {
+    std::chrono::milliseconds rotation;
+    if (!ReadDuration("--key-rotation", given.key_rotation, &rotation)) return kExitInput;
+    if (rotation < std::chrono::seconds(1)) {
+      std::fputs("error: --key-rotation: at least 1s\n", stderr);
+      return kExitInput;
+    }
+    options.key_rotation = std::chrono::duration_cast<std::chrono::seconds>(rotation);
+  }
   options.authority_file = args.ca_bundle;
   options.policies = args.policies;
   options.kubeconfig = args.kubeconfig;

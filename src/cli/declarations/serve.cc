@@ -45,6 +45,9 @@ void AddServeRegistration(FlagGroup flags, Args& args) {
             "deleted, Kubernetes deletes the webhook configurations too");
   flags.Add("--certificate-life DURATION", &args.serve.certificate_life,
             "lifetime of the managed certificate; it is renewed after two thirds of that time");
+  flags.Add("--key-rotation DURATION", &args.serve.key_rotation,
+            "with --register: how often the keys in the webhooks' paths are replaced (default: "
+            "10m, or 24h before Kubernetes 1.36)");
   flags.Add("--ca-bundle FILE", &args.ca_bundle,
             "with --register and --cert: PEM file with the CA for the webhooks' caBundle (default: "
             "ca.crt beside the certificate)");
@@ -164,9 +167,11 @@ void AddServeAddress(FlagGroup flags, ServeArgs& serve) {
     return std::string(word.empty() ? "the value is empty" : "");
   };
   flags
-      .Add("--client-ca FILE", &serve.client_ca,
-           "PEM file with the CA of the API server's client certificate, reloaded when it changes; "
-           "the webhook refuses reviews from other clients (default: answer every client)")
+      .Add(
+          "--client-ca FILE", &serve.client_ca,
+          "PEM file with the CA of the API server's client certificate, reloaded when it changes; "
+          "the webhook refuses reviews from other clients. Without it, a client needs a registered "
+          "path with --register, and nothing otherwise")
       .Check(requires_value);
   flags.Add("--client-name NAME", &serve.client_name, "the common name in that certificate")
       .Check(requires_value)

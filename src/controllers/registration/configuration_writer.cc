@@ -4,6 +4,7 @@
 #include <functional>
 #include <utility>
 
+#include "controllers/registration/keyed_paths.h"
 #include "controllers/registration/partial_planner.h"
 #include "controllers/registration/webhook_edits.h"
 #include "json/json.h"
@@ -23,6 +24,7 @@ constexpr unsigned kMostDoublings = 3;
 constexpr std::uint64_t kSearchAgainAfterMilliseconds = 30'000;
 constexpr std::uint64_t kSearchAgainPerPartMilliseconds = 1'000;
 constexpr std::uint64_t kRewriteAfterMilliseconds = 600'000;
+constexpr std::uint64_t kRotateAgainAfterMilliseconds = 30'000;
 
 // Returns true if the API server has rejected the content of the write. With status 401 or 404, it
 // has not looked at the content.
@@ -93,6 +95,7 @@ ConfigurationWriter::Progress ConfigurationWriter::Keep(const Wish& wish) {
 
 void ConfigurationWriter::Adopt(const Wish& wish) {
   if (wish.authorities != wish_.authorities || wish.owners != wish_.owners) edited_form_.reset();
+  if (wish.secret != wish_.secret) rotate_again_at_ = 0;
   checked_.reset();
   try_again_at_ = std::min(try_again_at_, new_wish_at_);
   if (std::exchange(wish_, wish).state == wish.state) return;
@@ -155,8 +158,8 @@ Shortfall ConfigurationWriter::ShortfallAt(Progress progress) const {
 WebhookChange ConfigurationWriter::ChangeTo(const std::string& wanted, const Omissions& omitted,
                                             const std::string& stored) const {
   const bool omits_owners = omitted.contains({ConfigurationPart::Type::kOwners, {}});
-  return ChangeOf(wanted, stored, context_.service, wish_.authorities,
-                  omits_owners ? OwnerReferences() : wish_.owners);
+  return ChangeOf(WithKeys(wanted, stored, wish_.secret), stored, context_.service,
+                  wish_.authorities, omits_owners ? OwnerReferences() : wish_.owners);
 }
 
 ConfigurationWriter::Progress ConfigurationWriter::Reconcile() {
@@ -165,6 +168,10 @@ ConfigurationWriter::Progress ConfigurationWriter::Reconcile() {
     checked_.reset();
     if (context_.other_writers != nullptr)
       context_.other_writers->Forget({WriteType::kWebhooks, watch_.path(), 0, {}});
+  }
+  if (rotate_again_at_ != 0 && Now() >= rotate_again_at_) {
+    rotate_again_at_ = 0;
+    checked_.reset();
   }
   const std::string stored = watch_.text();
   const std::size_t hash = std::hash<std::string>()(stored);
@@ -181,12 +188,43 @@ ConfigurationWriter::Progress ConfigurationWriter::Reconcile() {
     SetProblem("write", "");
     failures_ = 0;
     checked_ = hash;
-    return Progress::kDone;
+    return RotateKeys(stored);
   }
   intent_.reset();
   if (change.deed == Deed::kReplace && MustYieldToOtherWriter(stored)) return Progress::kDelayed;
   Send(change, "", [this, change](const kube::ApiAnswer& answer) { OnWritten(change, answer); });
   return Progress::kWriting;
+}
+
+ConfigurationWriter::Progress ConfigurationWriter::RotateKeys(const std::string& stored) {
+  const std::string rotated = WithKeys(to_write_, {}, wish_.secret);
+  if (rotated == WithKeys(to_write_, stored, wish_.secret)) {
+    SetProblem("keys of", "");
+    return Progress::kDone;
+  }
+  if (rotate_again_at_ != 0) return Progress::kDone;
+  rotate_again_at_ = Now() + kRotateAgainAfterMilliseconds;
+  Send(ChangeOf(rotated, stored, context_.service, wish_.authorities), "",
+       std::bind_front(&ConfigurationWriter::OnRotated, this));
+  return Progress::kWriting;
+}
+
+void ConfigurationWriter::OnRotated(const kube::ApiAnswer& answer) {
+  if (answer.is_conflict() || answer.is_absent()) {
+    rotate_again_at_ = 0;
+    checked_.reset();
+    return watch_.Refresh();
+  }
+  SetProblem("keys of", answer.ok() ? "" : "the old keys stay in use: " + answer.problem);
+  if (answer.ok()) {
+    context_.log.Write(telemetry::Level::kInfo, "rotated the keys of the webhooks",
+                       {{"path", watch_.path()}});
+    watch_.Put(answer.object);
+    // An API server that has kept the old keys has not weakened a webhook by that.
+    FindWeakeningEdits(ChangeTo(to_write_, omissions_, json::ToString(answer.object)).body,
+                       answer.object);
+  }
+  context_.manager.election().Hurry();
 }
 
 bool ConfigurationWriter::MustYieldToOtherWriter(const std::string& stored) {

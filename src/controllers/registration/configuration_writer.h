@@ -7,6 +7,8 @@
 //   server has edited it (webhook_edits.h). A later edit by anyone else is reverted.
 // - If the API server refuses a write, dry runs find the parts to omit (refusal_search.h). Omitted
 //   parts are retried periodically. If no omission helps, the stored configuration stays as it is.
+// - The keys in the paths are replaced in a write of their own. If that write fails, the old keys
+//   stay, and no policy is affected.
 //
 // The writer stores no state outside the process, because a new leader learns the same facts from
 // its first write. Use it only on the event loop's thread.
@@ -57,6 +59,7 @@ class ConfigurationWriter {
     std::shared_ptr<const LoadedState> state;  // Null if no configuration should exist.
     std::string authorities;                   // the CA bundle; see ChangeOf()
     OwnerReferences owners;
+    std::string secret;  // for the keys in the paths; see keyed_paths.h
 
     bool operator==(const Wish&) const = default;
   };
@@ -100,6 +103,9 @@ class ConfigurationWriter {
   WebhookChange ChangeTo(const std::string& wanted, const Omissions& omitted,
                          const std::string& stored) const;
   Progress Reconcile();
+  // Gives the paths of a configuration that is otherwise up to date the keys of the current secret.
+  Progress RotateKeys(const std::string& stored);
+  void OnRotated(const kube::ApiAnswer& answer);
   // Returns true if the write must wait because another writer keeps undoing it.
   bool MustYieldToOtherWriter(const std::string& stored);
   void Send(const WebhookChange& change, std::string_view query, kube::ApiClient::Done done);
@@ -137,6 +143,9 @@ class ConfigurationWriter {
   // When to write again, to find out whether the API server still weakens webhooks.
   std::uint64_t rewrite_at_ = 0;
   std::map<std::string, Weakened> weakened_;  // by the name of the webhook
+
+  // Until this time, the keys of the same secret are not written again. It is 0 if they may be.
+  std::uint64_t rotate_again_at_ = 0;
 
   std::optional<RefusalSearch> search_;
   // True if a refused write started the search, and false if the search retries the known

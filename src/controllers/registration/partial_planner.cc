@@ -12,6 +12,7 @@
 #include <string_view>
 #include <utility>
 
+#include "controllers/registration/keyed_paths.h"
 #include "controllers/registration/webhook_edits.h"
 #include "doc/accessors.h"
 #include "doc/edit.h"
@@ -147,19 +148,15 @@ PartialPlanner::Names PartialPlanner::Policies(bool mutating) const {
 }
 
 PartialPlanner::Names PartialPlanner::PoliciesOf(const Value& webhook) const {
-  const Value* service = doc::LookupKeys(webhook, {"clientConfig", "service"});
-  const std::string_view path = service == nullptr ? "" : service->StringAt("path");
+  const std::string path = PathOfWebhook(webhook);
   const std::optional<webhooks::Endpoint> endpoint = webhooks::Endpoint::Parse(path);
   if (!endpoint || endpoint->kyverno() != nullptr) return {};
   std::optional<webhooks::Route> route = endpoint->route();
   const bool records = route && route->records();
-  std::string_view names;
   if (route) {
     if (const auto known = full_plan_.find(route->revision); known != full_plan_.end())
       return known->second;
-    const std::string segment = route->Segment();
-    if (const std::size_t at = path.find(segment); at != std::string_view::npos)
-      names = path.substr(at + segment.size());
+
     if (records) route->kind = "any";
   }
   const bool mutating = endpoint->part() == engine::Part::kMutation;
@@ -167,7 +164,7 @@ PartialPlanner::Names PartialPlanner::PoliciesOf(const Value& webhook) const {
   for (const auto& [name, need] : needs_by_name_) {
     const policy::PolicyInfo& policy = *need->policy;
     if ((mutating ? need->mutates : need->validates) && need->records == records &&
-        (route ? route->Selects(policy, names) : endpoint->Concerns(policy)) &&
+        (route ? route->Selects(policy, endpoint->names()) : endpoint->Concerns(policy)) &&
         (policy.ns.empty() || MayServeNamespace(webhook, policy.ns)))
       out.insert(name);
   }

@@ -40,6 +40,7 @@ Registration::Registration(Manager& manager, RegistrationOptions options, teleme
       client_(manager.client()),
       election_(manager.election()),
       gate_(identity, host_),
+      paths_(manager, options_.service_namespace, options_.service_name, options_.key_rotation),
       started_(uv_now(client_.loop())),
       weakened_(log, status.weakened, "the API server weakens a webhook",
                 "a webhook is no longer weakened"),
@@ -52,12 +53,13 @@ Registration::Registration(Manager& manager, RegistrationOptions options, teleme
     return claims_.Update(claims, gate_.Needed(), client_.clock().NowSeconds());
   });
   for (std::size_t i = 0; i < webhooks_.size(); ++i) {
-    webhooks_[i].watch = std::make_unique<kube::ObjectWatch>(client_, complaints_,
-                                                             std::string(kWebhookKinds[i].folder),
-                                                             options_.service_name, [this, i] {
-                                                               webhooks_[i].bundles.reset();
-                                                               election_.Hurry();
-                                                             });
+    webhooks_[i].watch = std::make_unique<kube::ObjectWatch>(
+        client_, complaints_, std::string(kWebhookKinds[i].folder), options_.service_name,
+        [this, i] {
+          webhooks_[i].bundles.reset();
+          paths_.OnStored(i, webhooks_[i].watch->text());
+          election_.Hurry();
+        });
   }
   if (!options_.owner.empty())
     owners_.emplace(client_, log_, options_.owner, [this] { election_.Hurry(); });
@@ -304,7 +306,9 @@ bool Registration::KeepWebhooks() {
   const std::string bundle = authorities.empty() ? authorities : claims_.Bundle(authorities);
   if (!is_off && (!IsTrusted(bundle) || !HasService())) return false;
   const ConfigurationWriter::Wish wish{is_off ? nullptr : target_, bundle,
-                                       owners_ ? owners_->References() : OwnerReferences()};
+                                       owners_ ? owners_->References() : OwnerReferences(),
+                                       is_off ? std::string() : paths_.Secret()};
+  if (!is_off && wish.secret.empty()) return false;
   Shortfalls shortfalls;
   bool is_searching = false;
   bool is_delayed = false;

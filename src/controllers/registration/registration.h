@@ -6,7 +6,7 @@
 //
 //   Secret SERVICE-certificate       shared_certificates.h; unless the certificate is given
 //   Lease SERVICE                    lease.h: who may write the rest, and the switch for all of it;
-//                                    authority_claims.h
+//                                    authority_claims.h, known_paths.h
 //   ...WebhookConfiguration SERVICE  own_webhooks.h, configuration_writer.h, webhook_owners.h
 //
 // The replica that leads looks at what there is after each beat of the Lease (election.h), and
@@ -33,6 +33,7 @@
 #include "controllers/registration/certificate_gate.h"
 #include "controllers/registration/configuration_writer.h"
 #include "controllers/registration/own_webhooks.h"
+#include "controllers/registration/path_keeper.h"
 #include "controllers/registration/registration_status.h"
 #include "controllers/registration/shared_certificates.h"
 #include "controllers/registration/webhook_owners.h"
@@ -49,6 +50,7 @@ struct RegistrationOptions {
   std::string service_namespace;
   std::string service_name;
   std::chrono::seconds certificate_life{std::chrono::hours(24 * 365)};
+  std::optional<std::chrono::seconds> key_rotation;  // see PathKeeper
   // The certificate comes from files, and `authority_file` (PEM) says whom API servers are to
   // trust. Empty or missing: somebody else tells them.
   bool has_certificate = false;
@@ -76,6 +78,7 @@ class Registration {
 
   // There is a new generation.
   void Update();
+  PathKeeper& paths() { return paths_; }
 
  private:
   struct Configuration {
@@ -120,6 +123,7 @@ class Registration {
   kube::Election& election_;
   CertificateGate gate_;
   AuthorityClaims claims_;
+  PathKeeper paths_;
   const std::uint64_t started_;
   telemetry::Complaints weakened_;
   std::unique_ptr<kube::ObjectWatch> secret_;  // null when the certificate is given

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "controllers/registration/keyed_paths.h"
 #include "controllers/registration/partial_planner.h"
 #include "doc/edit.h"
 #include "doc/path.h"
@@ -27,16 +28,12 @@ Value FailingOpen(const Value& configuration, base::Arena& arena) {
   return doc::WithEntry(arena, configuration, "webhooks", doc::MakeList(arena, hooks));
 }
 
-std::string_view PathOfWebhook(const Value& webhook) {
-  const Value* service = doc::LookupKeys(webhook, {"clientConfig", "service"});
-  return service == nullptr ? std::string_view() : service->StringAt("path");
-}
-
 // Returns the names of the webhooks that evaluate no policies.
 std::set<std::string> ChecksIn(const Value& configuration) {
   std::set<std::string> out;
   for (const Value& webhook : doc::Items(configuration, "webhooks")) {
-    const auto endpoint = webhooks::Endpoint::Parse(PathOfWebhook(webhook));
+    const std::string path = PathOfWebhook(webhook);
+    const auto endpoint = webhooks::Endpoint::Parse(path);
     if (!endpoint || endpoint->kyverno() != nullptr) out.emplace(webhook.StringAt("name"));
   }
   return out;
@@ -49,7 +46,7 @@ std::string DescribeCondition(const Value& configuration, const std::string& exp
     for (const Value& condition : doc::Items(webhook, "matchConditions")) {
       if (condition.StringAt("expression") != expression) continue;
       return "condition " + std::string(condition.StringAt("name")) + " of " +
-             std::string(PathOfWebhook(webhook));
+             PathOfWebhook(webhook);
     }
   }
   return {};

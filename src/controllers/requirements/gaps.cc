@@ -127,7 +127,8 @@ class GapFinder {
             DeniedVerbs(one.permission, {}).empty())
           break;
         return "the webhook may not get " + one.entry +
-               ", so it cannot check reviews of them, and any client that reaches it can pass for "
+               ", so it cannot check reviews of them, and any client that learns its key can pass "
+               "for "
                "their requester";
       case kHost:
         if (MayAllowHost(registry.http_hosts, one.entry)) break;

@@ -10,6 +10,14 @@
       data: kyverno-admission
       when: {review: "*"}
       answer: "malformed request: "
+- id: unknown-callers
+  about: Posting a review to the webhook without being the API server
+  peer: Kyverno answers every client that reaches it
+  what: With the chart or `--register`, Portcullis answers a review only at a path that it has registered, and each of those paths has [a key that changes](callers.md#keys). A webhook configuration of your own, or a script that posts reviews, gets the status 403
+  reason: Any Pod could otherwise read what policies look up, also in other namespaces
+  advice: Point such a caller at a second `portcullis serve` without `--register`, or set `clientCA` and give it the certificate
+  directions: [denies-more]
+  undetected: It depends on who calls the webhook
 - id: invalid-policies
   about: A policy with unknown fields or invalid selectors
   peer: Kyverno stores such a policy

@@ -19,6 +19,7 @@ from admission.cases import (
     lookups,
     native_policies,
     no_gap,
+    path_keys,
     permissions,
     probe,
     races,
@@ -46,6 +47,7 @@ MODULES = (
     roles,
     running_pods,
     probe,
+    path_keys,
     races,
     guide,
 )

@@ -1,20 +1,16 @@
 #!/usr/bin/env python3
 """After etcd is restored from a backup, running replicas follow the restored cluster within a minute, however they meet the new API server."""
 
-import os
 import pathlib
-import shutil
 import signal
-import subprocess
 import sys
 
 sys.path[0] = str(pathlib.Path(__file__).resolve().parents[1])
-import stage  # finds the modules of tests/record
+import stage
+from framework.backup import Etcd
 from framework.installation import eventually, installed
 from framework.objects import CEL, thing, validating
 from stage import check, config_map
-
-import server
 
 PROMISED = 60  # seconds
 EXCEPTION = thing(
@@ -34,42 +30,6 @@ def advance(site, steps):
     for step in range(steps):
         site.patch(thing("Namespace", "kube-public"), {"metadata": {"annotations": {"step": str(step)}}})
     return int(site.get(thing("Namespace", "kube-public"))["metadata"]["resourceVersion"])
-
-
-class Etcd:
-    def __init__(self, site):
-        self.site, self.work = site, pathlib.Path(site.work)
-        self.command = (
-            pathlib.Path(f"/proc/{(self.work / 'etcd.pid').read_text()}/cmdline").read_text().split("\0")[:-1]
-        )
-
-    def start(self):
-        process = subprocess.Popen(self.command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        (self.work / "etcd.pid").write_text(str(process.pid))
-
-    def serves(self):
-        try:
-            return (
-                self.site.api.req("GET", "/readyz")[0]
-                == self.site.api.req("GET", f"/apis/{CEL}/policyexceptions")[0]
-                == 200
-            )
-        except OSError:
-            return False
-
-    def back_up(self):
-        pid = int((self.work / "etcd.pid").read_text())
-        os.kill(pid, signal.SIGSTOP)
-        shutil.copytree(self.work / "etcd", self.work / "backup")
-        os.kill(pid, signal.SIGCONT)
-
-    def restore(self):
-        server.kill(self.work)
-        shutil.rmtree(self.work / "etcd")
-        (self.work / "backup").rename(self.work / "etcd")
-        self.start()
-        server.start_api(self.work, self.site.binaries, stage.DISABLED)
-        assert eventually(self.serves, 4 * stage.PATIENCE), "the API server does not start on the backup"
 
 
 with installed() as site:

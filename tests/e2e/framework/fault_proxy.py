@@ -58,7 +58,8 @@ class FaultProxy(http.server.ThreadingHTTPServer):
     `watches`: the target of each watch so far, by the client's port. Those whose port is in `stalled` fall silent and stay open.
     `cuts`: from the target of a watch to whether it ends normally after its first event.
     `rejects`: from a method and a target to whether the request gets status 500. `rejected`: whether one has, since `heal`.
-    `rewrite`: from a target and the body of its response to the body that the replica gets; not for watches."""
+    `rewrite`: from a target and the body of its response to the body that the replica gets; not for watches.
+    `clock`: seconds by which the `Date` header of responses is ahead."""
 
     request_queue_size = 128
 
@@ -68,7 +69,7 @@ class FaultProxy(http.server.ThreadingHTTPServer):
         context.load_cert_chain(f"{work}/pki/hook.crt", f"{work}/pki/hook.key")
         self.socket = context.wrap_socket(self.socket, server_side=True, do_handshake_on_connect=False)
         self.upstream_trust, self.calls, self.retry_after = stage.probe_trust(), [], 1
-        self.watches, self.stalled = {}, set()
+        self.watches, self.stalled, self.clock = {}, set(), 0
         self.open_watches, self.api = {}, server.Api()
         self.heal()
         threading.Thread(target=self.serve_forever, daemon=True).start()
@@ -104,6 +105,9 @@ class Forwarder(http.server.BaseHTTPRequestHandler):
 
     def log_message(self, *_):
         pass
+
+    def date_time_string(self, timestamp=None):
+        return super().date_time_string(time.time() + self.server.clock)
 
     def handle(self):
         self.upstream = http.client.HTTPSConnection(

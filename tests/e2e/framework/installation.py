@@ -10,7 +10,7 @@ import stage  # finds the modules of tests/record
 from operators import Account, Kubectl
 from stage import eventually
 
-from framework import storage
+from framework import keys, storage
 from framework.fault_proxy import FaultProxy
 from framework.objects import RBAC, binding, thing
 
@@ -27,7 +27,7 @@ class Replica(stage.Webhook):
         self.folder = site.folder / f"replica-{len(site.webhooks)}"
         self.folder.mkdir()
         shutil.copy(f"{site.work}/pki/ca.crt", self.folder)
-        self.port, self.proxy = port, proxy
+        self.site, self.port, self.proxy = site, port, proxy
         config = json.loads(site.account.config.read_text())
         if proxy:
             config["clusters"][0]["cluster"] = {
@@ -50,6 +50,10 @@ class Replica(stage.Webhook):
 
     def trust(self):
         return PROBE_TRUST
+
+    def review(self, o, resource, path=None, **user):
+        """Without a path, it runs all validations, with a key that is made from the Lease's secret."""
+        return super().review(o, resource, path or keys.every_validation(self.site.secrets()[-1]), **user)
 
     def peak_mib(self):
         status = pathlib.Path(f"/proc/{self.process.pid}/status").read_text()
@@ -123,6 +127,20 @@ class Site(stage.Stage):
 
     def registered(self, kind="validating"):
         return self.api.req("GET", CONFIGURATIONS % kind)[2].get("webhooks", [])
+
+    def paths(self):
+        """Returns the paths of both webhook configurations."""
+        return [keys.path_of(hook) for kind in ("mutating", "validating") for hook in self.registered(kind)]
+
+    def secrets(self):
+        """Returns the secrets from which keys are made, oldest first, once the Lease has one."""
+
+        def read():
+            annotations = self.api.req("GET", LEASE)[2]["metadata"].get("annotations", {})
+            secrets = json.loads(annotations.get(keys.ANNOTATION, "{}")).get("secrets", {})
+            return sorted(secrets, key=lambda secret: secrets[secret]["created"])
+
+        return stage.require("a secret in the Lease", read)
 
     def expect(self, what, o, text=None, **options):
         """Checks that a dry run is allowed, or that it is rejected with `text`."""

@@ -1,4 +1,4 @@
-"""Chooses the scenarios that CI runs, and the tests of the long ones.
+"""Chooses the scenarios that the workflow's job `cluster` runs, and the tests of the long ones.
 
 A test always runs unless it is listed here. Do not list one that is about what Portcullis deletes, overwrites or admits,
 or one that compares the simulation with a real API server.
@@ -58,8 +58,8 @@ SAMPLED = {
     "test_a_replica_holds_requests_up_to_its_limit",
 }
 # These run only in whole runs. The outcome of the first two depends on the speed of the machine, and ../../simulation has the assertions
-# of controller_chaos. The last one installs a second Helm.
-UNSAMPLED = {"test_slow_request_blocks_nobody", "controller_chaos", "migration_helm3"}
+# of controller_chaos. migration_helm3 installs a second Helm, and ../admission/cases/path_keys.py has the faults of key_rotation.
+UNSAMPLED = {"test_slow_request_blocks_nobody", "controller_chaos", "migration_helm3", "key_rotation"}
 
 
 def turn():

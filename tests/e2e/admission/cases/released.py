@@ -55,8 +55,6 @@ def take_over(site, secret, lease, controllers_lease):
         "the webhooks stay off", eventually(lambda: replica.metric("portcullis_webhooks_off")) and not site.registered()
     )
     check("the controllers stay paused", eventually(lambda: replica.metric("portcullis_controller_paused")))
-    answers = [replica.review(config_map("c", namespace), "configmaps") for namespace in ("sec", "default")]
-    check("the copy of Kyverno's settings applies", answers[0] == "allowed" and "never says no" in answers[1], answers)
     check("no annotation is lost", annotations().keys() >= recorded.keys(), annotations())
     triggers_command(site, "retry")
     check(
@@ -71,6 +69,8 @@ def take_over(site, secret, lease, controllers_lease):
         all(one in bundle for one in (files["ca.crt"], *claims)),
         bundle,
     )
+    answers = [replica.review(config_map("c", namespace), "configmaps") for namespace in ("sec", "default")]
+    check("the copy of Kyverno's settings applies", answers[0] == "allowed" and "never says no" in answers[1], answers)
     stop(replica)
     site.replica(*FLAGS, "--certificate-life=30s")  # the next certificate then waits for a second, and not for a minute
     wanted = {

@@ -4,8 +4,9 @@ import json
 import uuid
 
 import stage
+from framework import keys
 from framework.installation import eventually
-from framework.objects import classic, mutating, rules, thing
+from framework.objects import classic, mutating, rules, thing, validating
 from stage import check
 
 from controllers.cases.common import (
@@ -18,6 +19,7 @@ from controllers.cases.common import (
     settle,
     start,
     stored,
+    triggers_command,
     writes,
 )
 from controllers.cases.recorded_requests import user
@@ -198,6 +200,23 @@ def test_a_kind_that_may_not_be_read_is_recorded_and_reported(site, ns):
     becomes("and starts its rule", lambda: notes(site, ns), ["by-a-ann"])
     site.remove(noting(ns))
     becomes("the alert ends with the policy", lambda: replica.metric("portcullis_unreadable_resources"), 0)
+
+
+def test_a_failed_write_shows_no_key(site, ns):
+    """The API server quotes the path of a webhook that it cannot call."""
+    site.put(account("a", ns), validating("guard", "true"))
+    replica = site.replica(ALL, asked=False)
+    site.wait_ready(validating("guard"))
+    failure = stage.require("the webhook", lambda: site.create(stage.config_map("c", ns)).message)
+    check("the API server shows the key", keys.KEY.search(failure), failure)
+    site.put(generates("fails", ns, {"a": "b"}, generateExisting=True))
+
+    def shown():
+        events = site.api.req("GET", "/apis/events.k8s.io/v1/events")[2]
+        return replica.log(), json.dumps(events), triggers_command(site, "list", "-o", "json").stdout
+
+    check("the failure is reported", eventually(lambda: "/route." in replica.log()), shown())
+    check("without the key", not keys.KEY.search("".join(shown())), shown())
 
 
 def test_the_controllers_pod_takes_no_review(site, ns):
