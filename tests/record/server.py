@@ -129,7 +129,9 @@ def start_api(work, bindir, disabled, overrides=None):
         "audit-log-mode": "blocking",
     }
     # conda-forge's etcd 3.4 does not report the progress of watches. With WatchList, one without a resourceVersion would then fail.
-    if b"etcd Version: 3.4." in subprocess.run([os.path.join(bindir, "etcd"), "--version"], capture_output=True).stdout:
+    # Kubernetes 1.38 no longer lets that gate be turned off.
+    etcd, api = (subprocess.run([os.path.join(bindir, name), "--version"], capture_output=True).stdout for name in ("etcd", "kube-apiserver"))
+    if b"etcd Version: 3.4." in etcd and int(api.split(b".")[1]) < 38:
         options["feature-gates"] = "WatchList=false"
     launch(work, bindir, "kube-apiserver", "api.pid", options | (overrides or {}))
 
