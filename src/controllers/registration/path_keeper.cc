@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "controllers/registration/keyed_paths.h"
-#include "doc/path.h"
+#include "doc/accessors.h"
 #include "functions/random_text.h"
 #include "json/json.h"
 #include "schema/kubernetes_version.h"
