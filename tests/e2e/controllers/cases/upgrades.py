@@ -66,6 +66,7 @@ if EARLIER:
         becomes("a password waits", lambda: f"Secret {ns}/login-gone" in backlog(site, "deleting"), True)
         settle(replica, timers=2)
         replica, changed = switch_to(EARLIER, "rollback", replica)
-        check("the rollback ends the wait, and changes nothing else", changed == ["login-gone"], changed)
+        # Another release counts as an edit of each rule, so the password goes on waiting.
+        check("the rollback changes no object", not changed, changed)
         replica, changed = switch_to(None, "again", replica)
         check("a second upgrade changes no object", not changed, changed)
