@@ -61,10 +61,9 @@ def earlier_build() -> Build:
         tree.with_suffix(".new").rename(tree)
         archive.unlink()
     executable = pathlib.Path(os.environ.get("PORTCULLIS_EARLIER") or tree / "build/release/bin/portcullis")
-    # That release is built with Debian's own compiler, which its ./dev installs.
-    environment = os.environ | {"PATH": f"{os.defpath}:{os.environ['PATH']}"}
+
     if not executable.exists() and (
-        os.environ.get("PORTCULLIS_EARLIER") or subprocess.run([tree / "dev", "build"], env=environment).returncode
+        os.environ.get("PORTCULLIS_EARLIER") or subprocess.run([tree / "dev", "build"]).returncode
     ):
         sys.exit(f"no executable of commit {EARLIER_COMMIT} at {executable}")
     return Build("earlier", executable, tree / "deploy/chart")
