@@ -42,7 +42,7 @@ class Handler {
   std::shared_ptr<Job> Answer(const transport::HttpRequest& request, bool keep_alive,
                               std::string& out);
   // Continues the job as far as possible. True: its answer was appended to `out`.
-  // It may replace `job` with the job that continues it.
+  // Resume may replace `job` with another job that continues the same request.
   bool Resume(std::shared_ptr<Job>& job, bool keep_alive, std::string& out);
   // Looks at what was published, so that policies that nobody needs any more can go.
   void Refresh() { reviewer_.Current(); }
@@ -65,7 +65,8 @@ class Handler {
   Reviewer reviewer_;
   OverloadGuard guard_;
   const std::function<void()> wake_;
-  // Each job with an unknown path holds a copy, so that the owners can be counted.
+  // Each job that waits with an unknown path holds a copy of this pointer (Job::place), so
+  // use_count() is one more than the number of such jobs.
   const std::shared_ptr<void> unknown_paths_ = std::make_shared<bool>();
   std::string text_;  // of an answer that is made here
 };

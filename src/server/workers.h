@@ -48,10 +48,9 @@ struct Job {
   // A queue is sorted by this number, and each namespace has at most one job in each round.
   std::uint64_t round = 0;
   std::atomic<Stage> stage{Stage::kWaiting};
-  // While the request's path is not known, this is the round that it waits for (PathKeeper), and
-  // `place` counts the job among those that do. Otherwise the round is 0.
+  // The round of PathKeeper that a request with an unknown path waits for. It is 0 for other jobs.
   std::uint64_t path_round = 0;
-  std::shared_ptr<void> place;
+  std::shared_ptr<void> place;  // counts such a job; see Handler::unknown_paths_
   std::string answer_text;
   transport::HttpAnswer answer;
 };

@@ -60,7 +60,7 @@ enum class Refusal : std::uint8_t {
   kUnauthorized,  // the API server did not say who may do what
   kLookUp,        // a lookup in the cluster failed
   kStale,         // the replica could not catch up with the webhook configuration
-  kKey,           // the path is not that of a registered webhook, with its key
+  kKey,           // the request's path has no valid key
   kCount,
 };
 

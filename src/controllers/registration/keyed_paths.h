@@ -23,7 +23,7 @@ std::string KeyedPath(std::string_view plain, std::string_view secret);
 // any key or none, stays as it is there. The other paths get their keys from `secret`.
 std::string WithKeys(const std::string& wanted, const std::string& stored, std::string_view secret);
 
-// Stands for every path that has no key.
+// In a list of paths, this entry stands for every path that has no key.
 inline constexpr std::string_view kEveryKeylessPath = "*";
 
 // Returns the paths that the configuration may call on `service`, which is NAMESPACE/NAME. If it is

@@ -36,7 +36,8 @@ class KnownPaths {
   // Returns true if a review at this path must be answered. Keys are compared in constant time.
   bool Includes(std::string_view path) const;
 
-  // Adds paths that a stored configuration has. Their ten minutes begin with the next Age().
+  // Adds paths that a stored configuration has. They are included from now on, and for kLife
+  // seconds after the next call of Age().
   void See(std::span<const std::string> paths);
   // Adds the history in the Lease's annotation. Anything that is not understood is ignored.
   void Merge(std::string_view annotation, std::int64_t now);
@@ -45,7 +46,8 @@ class KnownPaths {
 
   // Returns the history as the value of the annotation.
   std::string Annotation() const;
-  // Returns true if the annotation has the whole history, apart from kTolerance.
+  // Returns true if the annotation has every entry of the history, and none of them expires more
+  // than kTolerance seconds too early there.
   bool IsRecordedIn(std::string_view annotation) const;
 
   // Returns true if no secret is younger than `interval`.
@@ -58,7 +60,7 @@ class KnownPaths {
  private:
   struct Entry {
     std::int64_t until = 0;
-    std::int64_t created = 0;  // only for a secret
+    std::int64_t created = 0;  // when a secret was created; 0 for a digest
   };
   using Entries = std::map<std::string, Entry, std::less<>>;
   struct History {

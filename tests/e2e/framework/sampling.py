@@ -58,7 +58,7 @@ SAMPLED = {
     "test_a_replica_holds_requests_up_to_its_limit",
 }
 # These run only in whole runs. The outcome of the first two depends on the speed of the machine, and ../../simulation has the assertions
-# of controller_chaos. migration_helm3 installs a second Helm, and ../admission/cases/path_keys.py has the faults of key_rotation.
+# of controller_chaos. migration_helm3 installs a second Helm, and key_rotation takes five minutes.
 UNSAMPLED = {"test_slow_request_blocks_nobody", "controller_chaos", "migration_helm3", "key_rotation"}
 
 
