@@ -118,7 +118,7 @@ std::vector<base::Error> FindRequesterRisks(const analysis::Rule& rule, bool can
     out.push_back(RuleWarning(
         PathOfMatch(rule),
         "this rule reads the requester, can generate RBAC objects and matches more than CREATE, so "
-        "any client that reaches the webhook can get access by claiming somebody's update or "
+        "any client that the webhook answers can get access by claiming somebody's update or "
         "deletion",
         "set `operations: [CREATE]`, or the chart value clientCA"));
   if (const Unrecorded admitted = AdmittedUnrecordedRequests(rule, flags);

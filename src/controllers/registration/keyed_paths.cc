@@ -67,11 +67,7 @@ std::vector<std::string> CalledPaths(const doc::Value& configuration, std::strin
   const bool is_ours = IsOurs(configuration, service);
   std::vector<std::string> out;
   for (const doc::Value& webhook : doc::Items(configuration, "webhooks")) {
-    const doc::Value called = doc::MapAt(webhook, {"clientConfig", "service"});
-    if (is_ours ||
-        std::string(called.StringAt("namespace")).append("/").append(called.StringAt("name")) ==
-            service)
-      out.push_back(PathOfWebhook(webhook));
+    if (is_ours || CallsService(webhook, service)) out.push_back(PathOfWebhook(webhook));
   }
   const auto has_key = [](const std::string& path) {
     return !kube::SplitPathKey(path).key.empty();

@@ -1,7 +1,7 @@
 #include "controllers/registration/known_paths.h"
 
 #include <algorithm>
-#include <utility>
+#include <ranges>
 
 #include "controllers/registration/keyed_paths.h"
 #include "doc/accessors.h"
@@ -27,12 +27,11 @@ bool KnownPaths::Includes(std::string_view path) const {
 }
 
 bool KnownPaths::HasExactly(std::string_view path) const {
-  const kube::SplitPath split = kube::SplitPathKey(path);
-  const auto is_same = [&](const std::string& key) {
-    return functions::EqualInConstantTime(key, split.key);
+  const auto is_same = [path](const std::string& other) {
+    return functions::EqualInConstantTime(other, path);
   };
-  const auto seen = seen_keys_.find(split.plain);
-  return (seen != seen_keys_.end() && std::ranges::any_of(seen->second, is_same)) ||
+  const auto seen = seen_.find(kube::SplitPathKey(path).plain);
+  return (seen != seen_.end() && std::ranges::any_of(seen->second, is_same)) ||
          history_.digests.contains(DigestOfPath(path));
 }
 
@@ -47,11 +46,8 @@ const std::string* KnownPaths::SecretOf(std::string_view path) const {
 
 void KnownPaths::See(std::span<const std::string> paths) {
   for (const std::string& path : paths) {
-    const kube::SplitPath split = kube::SplitPathKey(path);
-    std::vector<std::string>& keys = seen_keys_[split.plain];
-    if (std::ranges::contains(keys, split.key)) continue;
-    keys.emplace_back(split.key);
-    seen_.push_back(path);
+    std::vector<std::string>& alike = seen_[kube::SplitPathKey(path).plain];
+    if (!std::ranges::contains(alike, path)) alike.push_back(path);
   }
 }
 
@@ -86,12 +82,12 @@ void KnownPaths::Merge(std::string_view annotation, std::int64_t now) {
 }
 
 void KnownPaths::Age(std::int64_t now) {
-  for (const std::string& path : std::exchange(seen_, {})) {
+  for (const std::string& path : seen_ | std::views::values | std::views::join) {
     const std::string* secret = SecretOf(path);
     (secret != nullptr ? history_.secrets[*secret] : history_.digests[DigestOfPath(path)]).until =
         now + kLife;
   }
-  seen_keys_.clear();
+  seen_.clear();
   for (Entries* entries : {&history_.secrets, &history_.digests})
     std::erase_if(*entries, [now](const auto& one) { return one.second.until < now; });
 }

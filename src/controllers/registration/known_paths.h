@@ -73,9 +73,8 @@ class KnownPaths {
   const std::string* SecretOf(std::string_view path) const;
   bool HasExactly(std::string_view path) const;
 
-  // The keys of the paths that were seen since the last Age(), by the rest of the path.
-  absl::flat_hash_map<std::string, std::vector<std::string>> seen_keys_;
-  std::vector<std::string> seen_;  // the same paths, whole
+  // The paths that were seen since the last Age(), by the path without its key.
+  absl::flat_hash_map<std::string, std::vector<std::string>> seen_;
   History history_;
 };
 

@@ -4,6 +4,7 @@
 #include <span>
 #include <utility>
 
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "go/encoding.h"
@@ -91,6 +92,12 @@ Value WithOwners(const Value& metadata, const OwnerReferences& references, base:
 
 }  // namespace
 
+bool CallsService(const Value& webhook, std::string_view service) {
+  const Value called = doc::MapAt(webhook, {"clientConfig", "service"});
+  return std::string(called.StringAt("namespace")).append("/").append(called.StringAt("name")) ==
+         service;
+}
+
 bool IsOurs(const Value& object, std::string_view service) {
   const Value* labels = doc::LookupKeys(object, {"metadata", "labels"});
   if (labels == nullptr || labels->StringAt(kPartOf) != "portcullis") return false;
@@ -99,13 +106,8 @@ bool IsOurs(const Value& object, std::string_view service) {
     return annotations->StringAt(kServiceAnnotation) == service;
   }
   // Applied by hand: whom it asks tells whose it is.
-  const std::span<const Value> hooks = doc::Items(object, "webhooks");
-  return std::all_of(hooks.begin(), hooks.end(), [&](const Value& hook) {
-    const Value* asked = doc::LookupKeys(hook, {"clientConfig", "service"});
-    return asked != nullptr &&
-           std::string(asked->StringAt("namespace")) + "/" + std::string(asked->StringAt("name")) ==
-               service;
-  });
+  return std::ranges::all_of(doc::Items(object, "webhooks"),
+                             [service](const Value& hook) { return CallsService(hook, service); });
 }
 
 std::set<std::string> BundlesIn(const std::string& found, std::string_view service) {

@@ -32,7 +32,8 @@ inline constexpr WebhookKind kWebhookKinds[] = {
      "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"},
 };
 
-// `service` is NAMESPACE/NAME.
+// In these functions, `service` is NAMESPACE/NAME.
+bool CallsService(const doc::Value& webhook, std::string_view service);
 bool IsOurs(const doc::Value& object, std::string_view service);
 
 // The PEM texts that the webhooks of `found` (JSON) trust; none if it is empty or not ours.

@@ -29,17 +29,12 @@ TEST(StoredCheckpoint, EachSettingOfARuleIsStoredOnItsOwn) {
   }
 }
 
-TEST(StoredCheckpoint, ARuleOfAnEarlierReleaseListsWhatItDeletes) {
-  const auto checkpoint = Checkpoint::Parse(R"({"version":1,"rules":{"r":{"deletes":true}}})");
-  EXPECT_TRUE(checkpoint->rules.at("r").lists_objects);
-}
-
-TEST(StoredCheckpoint, TheLastReleaseTakesNoLoadedRuleForRemoved) {
-  Checkpoint checkpoint;
-  checkpoint.rules["r"].lists_objects = true;
-  EXPECT_EQ(checkpoint.ToJson().find("listsObjects"), std::string::npos);
-  checkpoint.rules["r"].is_removed = true;
-  EXPECT_NE(checkpoint.ToJson().find("listsObjects"), std::string::npos);
+TEST(StoredCheckpoint, ARuleOfAnEarlierReleaseListsWhatItDeletesOrOrphans) {
+  const auto checkpoint = Checkpoint::Parse(
+      R"({"version":1,"rules":{"a":{"deletes":true},"b":{"orphans":true},"c":{}}})");
+  EXPECT_TRUE(checkpoint->rules.at("a").lists_objects);
+  EXPECT_TRUE(checkpoint->rules.at("b").lists_objects);
+  EXPECT_FALSE(checkpoint->rules.at("c").lists_objects);
 }
 
 TEST(StoredCheckpoint, ARuleIsSteadyUntilAnEditOrAnUpgrade) {
