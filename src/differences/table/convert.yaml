@@ -94,7 +94,7 @@
   directions: [denies-more, other-object]
 - id: convert-wildcard-values
   about: A loophole of `AnyIn` and its relatives
-  what: Classic operators such as `AnyIn` treat a `*` in the checked object as a wildcard, so a Role with the verb `*` counts as having `delete`, and a value `*` counts as being on any list. The new policy does the same, and `--literal-values` writes a plain comparison instead
+  what: Classic operators such as `AnyIn` treat a `*` in the checked object as a wildcard, so a Role with the verb `*` counts as having `delete`. In a rule that mutates or generates, a value `*` also counts as being on any list of allowed values. The new policy does the same, and `--literal-values` writes a plain comparison instead
   reason: Without that flag, the new policy uses a regular expression to copy the classic behaviour
   directions: [other-message]
 - id: convert-literal-values
@@ -149,7 +149,7 @@
 - id: convert-failing-triggers
   level: attention
   about: Preconditions of synchronized rules
-  what: If a precondition of a synchronized generate rule cannot be evaluated, for example because the object lacks an annotation, the new policy reports an error for that object, which Kyverno's classic engine did not. It then keeps that object's RBAC objects and clones, which Portcullis deletes under the classic rule when a label or annotation is removed. To avoid that, give the variable a default such as `|| ''` and convert again. Removing the annotation then deletes the generated objects
+  what: If a precondition of a synchronized generate rule cannot be evaluated, for example because the object lacks an annotation, the new policy reports an error for that object, which Kyverno's classic engine did not. It then keeps that object's clones, and deletes its RBAC objects only after the grace period, if at all. Under the classic rule, Portcullis deletes both at once when a label or annotation is removed. To keep that behaviour, give the variable a default such as `|| ''` and convert again. Removing the annotation then deletes the generated objects
   reason: The classic rule keeps the other objects of such a trigger, and a GeneratingPolicy that skipped the trigger would delete them
   directions: [other-message]
 - id: convert-owned-replicasets

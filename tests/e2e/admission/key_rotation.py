@@ -75,6 +75,7 @@ class Traffic:
         self.counts, self.wrong, self.created = collections.Counter(), [], set()
         self.lock = threading.Lock()
         self.gaps = 0  # It is odd while the webhooks may be missing.
+        self.phase = "rotations"
 
     def send(self, _):
         time.sleep(0.05)
@@ -90,6 +91,8 @@ class Traffic:
     def judge(self, answer, is_bad, is_stored, is_registered):
         outcome = "allowed" if answer.allowed else "denied" if answer.is_denied_by("guard") else "no verdict"
         self.counts[outcome] += 1
+        if outcome == "no verdict":
+            print(f"no verdict during {self.phase}: {answer}", flush=True)
         if outcome == "denied" and not is_bad:
             self.wrong.append(str(answer))
         if answer.allowed and is_registered:
@@ -262,7 +265,9 @@ def main():
         with stage.Load(2, run.traffic.send):
             for number, fault in enumerate(faults, 1):
                 print(fault.__name__, flush=True)
+                run.traffic.phase = fault.__name__
                 fault()
+                run.traffic.phase = f"the rotations after {fault.__name__}"
                 run.rotate(max(2, rotations * number // len(faults) - run.rotations))
                 run.check_history(fault.__name__)
                 run.traffic.check_triggers(fault.__name__)
