@@ -102,7 +102,8 @@ std::string Checkpoint::ToJson() const {
   for (const auto& [id, rule] : rules) {
     const Value held_targets =
         rule.held_targets.empty() ? Value() : doc::MakeStringList(arena, rule.held_targets);
-    // In the stored format, any `contentDigest` means that the rule has random values.
+    // In the stored format, any `contentDigest` means that the rule has random values, and
+    // `deletes` implies `listsObjects`.
     records.Set(
         id, MapWithoutUnset(arena, {{"apiVersion", rule.api_version},
                                     {"uid", rule.policy_uid},
@@ -114,7 +115,7 @@ std::string Checkpoint::ToJson() const {
                                     {"recorded", IfTrue(rule.is_recorded)},
                                     {"deletes", Value::Bool(rule.deletes)},
                                     {"endsAccess", IfTrue(rule.ends_access)},
-                                    {"listsObjects", IfTrue(rule.lists_objects)},
+                                    {"listsObjects", IfTrue(rule.lists_objects && !rule.deletes)},
                                     {"clonesList", Value::Bool(rule.clones_list)},
                                     {"createAlone", IfTrue(rule.is_for_create_alone)},
                                     {"contentDigest", IfNotZero(rule.is_random ? 1 : 0)},
