@@ -4,7 +4,7 @@ import json
 
 from admission_samples import Admission, cel_policy, checking, matching
 from policy_samples import HOST_PID, each_container, mutating
-from scenario import native, pod
+from scenario import classic, native, pod
 
 USER = "c.?securityContext.?runAsUser.orValue(object.spec.securityContext.runAsUser)"
 NOT_ROOT = f"object.spec.containers.all(c, {USER} != 0)"
@@ -46,7 +46,9 @@ class OrValue(Admission):
             )
 
     def test_migrate_check_names_only_defaults_that_can_fail(self):
-        self.assertIn("unneeded-defaults", self.differences(checking(matching("pods"), NOT_ROOT)))
+        in_a_rule = classic("p", validate={"cel": {"expressions": [{"expression": NOT_ROOT}]}})
+        for policy in checking(matching("pods"), NOT_ROOT), in_a_rule:
+            self.assertIn("unneeded-defaults", self.differences(policy))
         constants = checking(matching("pods"), "object.?a.orValue([1]) == object.?b.orValue('b')")
         for policy in HOST_PID, constants:
             self.assertNotIn("unneeded-defaults", self.differences(policy))

@@ -31,7 +31,7 @@
   advice: A policy now decides on the objects for which it had such an error. If it deletes or changes existing objects, run `portcullis scan --plan` first
   directions: [admits-more, denies-more, other-object, other-message]
   policy: >-
-    rule.family == 'cel' && !(rule.type in ['verifyImages', 'exception']) &&
+    rule.family != 'native' && !(rule.type in ['verifyImages', 'exception']) &&
     rule.fields.exists(f, f.key.matches('[eE]xpression$') && type(f.value) == string &&
     f.value.matches('orValue\\([\\s\\[(!]*[A-Za-z_]\\w*\\s*[.\\[(]'))
   request: "matched && m.kyverno.?message.orValue('').contains('no such key')"
