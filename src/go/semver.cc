@@ -249,7 +249,9 @@ std::string Incremented(const std::string& version, std::size_t at) {
   if (ParseInt(std::string_view(version).substr(begin, end - begin), number) != NumberStatus::kOk) {
     return {};
   }
-  return version.substr(0, begin) + std::to_string(number + 1) + version.substr(end);
+  // The largest number wraps around as in Go, which makes the range invalid.
+  number = static_cast<std::int64_t>(static_cast<std::uint64_t>(number) + 1);
+  return version.substr(0, begin) + std::to_string(number) + version.substr(end);
 }
 
 // `>=1.2.x` and the like in words without a wildcard: `1.2.x` is `>=1.2.0` and `<1.3.0`.
