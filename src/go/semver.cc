@@ -249,7 +249,7 @@ std::string Incremented(const std::string& version, std::size_t at) {
   if (ParseInt(std::string_view(version).substr(begin, end - begin), number) != NumberStatus::kOk) {
     return {};
   }
-  // The largest number wraps around as in Go, which makes the range invalid.
+  // As in Go, adding 1 to the largest int64 gives a negative number, which no version may have.
   number = static_cast<std::int64_t>(static_cast<std::uint64_t>(number) + 1);
   return version.substr(0, begin) + std::to_string(number) + version.substr(end);
 }
